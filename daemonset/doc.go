@@ -26,7 +26,7 @@
 //  3. Missing optional fields have the defaults of the API. A missing selector is an error, because it
 //     would release every pod.
 //  4. Templates are compared by value. A different order of keys or an old null creates no revision and
-//     replaces no pods. Unknown fields always make templates different.
+//     replaces no pods. If several revisions are equal in this way, the pods of all of them count as updated.
 //  5. The hash of a template is that of the template as an API server returns it. A DaemonSet that was
 //     built in code therefore has the same hash as in a cluster. As in Kubernetes, the hash also depends
 //     on the version of k8s.io/api that a program is built with.
@@ -46,6 +46,8 @@
 //     pod is taken.
 //  14. A node that is shutting down gets no new pod, and keeps an outdated one. Finished pods there are deleted.
 //     The node still counts as desired. See [placement.IsShuttingDown].
+//  15. If the template has fields that this version of k8s.io/api lacks, no pod is created or deleted. See
+//     [UnknownTemplateFields].
 //
 // Some behaviour is the same as in Kubernetes although users report it as a problem. An update deletes
 // the outdated pod on a node that gets no new one. It replaces all unavailable pods at once. Adopted

@@ -51,6 +51,8 @@ type Options struct {
 	Surge SurgePolicy
 	// EmulatedVersion selects the update rules of an older Kubernetes version. Only updates follow it.
 	EmulatedVersion rollout.EmulatedVersion
+	// Steer means that another controller creates the pods, so unknown fields of the template do no harm. Package steer sets it.
+	Steer bool
 }
 
 func (o Options) burst() int {

@@ -23,6 +23,9 @@ type Plan struct {
 	Owner        metav1.GroupVersionKind `json:"owner,omitzero"`     // Options.Owner
 	Revision     Revision                `json:"revision,omitzero"`  // the current revision; zero if the DaemonSet is skipped
 	Template     *corev1.PodTemplateSpec `json:"template,omitempty"` // of new pods, without their node; see Pod
+	// EqualHashes are the hashes of other revisions with the current template, which another Kubernetes version wrote.
+	// Their pods count as updated.
+	EqualHashes []string `json:"equalHashes,omitempty"`
 
 	Claims    []Claim                 `json:"claims,omitempty"`   // pods by name, then revisions by name
 	Relabels  []Relabel               `json:"relabels,omitempty"` // by pod name
@@ -166,7 +169,8 @@ type Rollback struct {
 	Event    Event                      `json:"event"`    // to publish after the write
 }
 
-// Relabel gives a pod the hash of the kept revision, before its duplicates are deleted.
+// Relabel gives a pod the hash of the kept revision, before its duplicates are deleted. With Objects.StoredTemplate, a pod
+// of an equal revision also gets the hash if kube-controller-manager would replace it otherwise.
 type Relabel struct {
 	Pod  Ref    `json:"pod"`
 	Hash string `json:"hash"` // the new value of the controller-revision-hash label
@@ -180,6 +184,8 @@ const (
 	EventFailedPlacement    = "FailedPlacement" // as in Kubernetes v1.12
 	EventInvalidPolicy      = "InvalidPolicy"   // not in Kubernetes; see Options.Policy
 	EventRolledBack         = "RolledBack"      // not in Kubernetes; see Plan.Rollback
+
+	EventUnknownTemplateFields = "UnknownTemplateFields" // not in Kubernetes; see Objects.StoredTemplate
 )
 
 // Event is a Kubernetes event about the DaemonSet.

@@ -58,7 +58,7 @@ func converges() property {
 func (c *simpleCluster) checkEnd(plan daemonset.Plan, seen counter) error {
 	onDelete := c.Objects.DaemonSet.Spec.UpdateStrategy.Type == appsv1.OnDeleteDaemonSetStrategyType
 	seen.addIf(onDelete, "OnDelete")
-	r := newReferenceCluster(gen.Case{Snapshot: c.Snapshot, Options: c.options}, plan.Revision.Hash)
+	r := newReferenceCluster(gen.Case{Snapshot: c.Snapshot, Options: c.options}, plan)
 	// Without eligible nodes, a percentage gives a budget of zero. Outdated pods on other nodes then
 	// stay, as in Kubernetes v1.37.2.
 	updates := !onDelete && r.desired() > 0

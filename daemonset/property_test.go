@@ -69,7 +69,7 @@ func (s *sample) skipped() bool {
 // reference returns the plan of the reference implementation.
 func (s *sample) reference() *referenceCluster {
 	if s.cachedReference == nil {
-		s.cachedReference = newReferenceCluster(s.Case, s.plan.Revision.Hash)
+		s.cachedReference = newReferenceCluster(s.Case, s.plan)
 	}
 	return s.cachedReference
 }

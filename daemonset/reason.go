@@ -64,6 +64,9 @@ const (
 	SetDeleting       Reason = "SetDeleting"       // the DaemonSet is being deleted; garbage collection deletes its pods
 	SelectsEverything Reason = "SelectsEverything" // the selector is empty and would select every pod
 	RevisionCollision Reason = "RevisionCollision" // another template has the name of the new revision
+	// UnknownTemplateFields means that new pods would lack fields of the template, because the program is older than the
+	// API server. It is also the reason of a warning, which names the fields.
+	UnknownTemplateFields Reason = "UnknownTemplateFields"
 )
 
 // The reasons to change the owner of a pod or revision.

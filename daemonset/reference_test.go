@@ -12,17 +12,18 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/daemonplan/daemonplan/backoff"
+	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/internal/gen"
 )
 
 // referenceCluster is a second, simple implementation of the planning rules. The tests compare its
 // results with the plans of package daemonset. The two implementations share no code.
 //
-// Only the hash of the current revision comes from the plan, because TestUpstreamConformance checks
+// Only the hashes of the current template come from the plan, because TestUpstreamConformance checks
 // the history.
 type referenceCluster struct {
 	ds      *appsv1.DaemonSet
-	hash    string // of the current revision
+	hashes  []string // of the revisions with the current template
 	now     time.Time
 	backoff backoff.Entries
 	nodes   map[string]*referenceNode
@@ -48,10 +49,10 @@ type referenceNode struct {
 }
 
 // newReferenceCluster plans one sync.
-func newReferenceCluster(c gen.Case, hash string) *referenceCluster {
+func newReferenceCluster(c gen.Case, plan daemonset.Plan) *referenceCluster {
 	objects := c.Snapshot.Objects
 	r := &referenceCluster{
-		ds: objects.DaemonSet, hash: hash, now: c.Snapshot.Now, backoff: c.Snapshot.Backoff,
+		ds: objects.DaemonSet, hashes: append([]string{plan.Revision.Hash}, plan.EqualHashes...), now: c.Snapshot.Now, backoff: c.Snapshot.Backoff,
 		nodes:   map[string]*referenceNode{},
 		creates: map[string]bool{}, deletes: map[string]bool{},
 	}
@@ -145,7 +146,7 @@ func (r *referenceCluster) desired() int {
 }
 
 func (r *referenceCluster) hasCurrentHash(pod *corev1.Pod) bool {
-	return pod.Labels["controller-revision-hash"] == r.hash
+	return slices.Contains(r.hashes, pod.Labels["controller-revision-hash"])
 }
 
 // isUpdated reports whether a pod has the current hash or the legacy generation of the template.

@@ -40,12 +40,20 @@ func encodePatch(template *corev1.PodTemplateSpec) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	generic := map[string]any{}
+	return patchOf(typed)
+}
+
+// patchOf returns the data of the revision for a template in JSON.
+func patchOf(template []byte) ([]byte, error) {
+	var generic map[string]any
 	// A float64 would round large integers.
-	decoder := json.NewDecoder(bytes.NewReader(typed))
+	decoder := json.NewDecoder(bytes.NewReader(template))
 	decoder.UseNumber()
 	if err := decoder.Decode(&generic); err != nil {
 		return nil, err
+	}
+	if generic == nil {
+		return nil, errors.New("is null")
 	}
 	generic["$patch"] = replaceDirective
 	return json.Marshal(map[string]any{"spec": map[string]any{"template": generic}})
@@ -115,7 +123,9 @@ func pruneNulls(value any) {
 // templateMatcher compares the templates of revisions with one template, by value.
 type templateMatcher struct {
 	template *corev1.PodTemplateSpec
-	patch    []byte
+	patch    []byte   // the data of a revision for the template
+	isStored bool     // whether patch has the bytes that kube-controller-manager of this cluster would write
+	unknown  []string // the fields that template lacks; see matcherFor
 }
 
 // matches reports whether the data of a revision contains the template. Invalid data is an error and
@@ -123,6 +133,11 @@ type templateMatcher struct {
 func (m templateMatcher) matches(raw []byte) (bool, error) {
 	if bytes.Equal(raw, m.patch) {
 		return true, nil
+	}
+	if len(m.unknown) > 0 {
+		ours, _ := withoutNulls(m.patch) // matcherFor has decoded it
+		theirs, err := withoutNulls(raw)
+		return bytes.Equal(ours, theirs), err
 	}
 	decoded, err := decodePatch(raw)
 	if err != nil {

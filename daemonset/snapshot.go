@@ -1,6 +1,7 @@
 package daemonset
 
 import (
+	"encoding/json"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -41,6 +42,10 @@ type Objects struct {
 	// OtherPods are the pods of other owners in all namespaces. Only plans with Options.Scheduling or
 	// Options.Surge read them, and only if Options.Occupancy is nil.
 	OtherPods []*corev1.Pod `json:"others,omitempty"`
+	// StoredTemplate is spec.template of this generation of the DaemonSet, in the JSON of the API server. It shows the
+	// fields that the Go types lack; see UnknownTemplateFields. New revisions get its bytes, so that kube-controller-manager
+	// of the same cluster recognizes them. If it is nil, only the newest revision can show unknown fields.
+	StoredTemplate json.RawMessage `json:"storedTemplate,omitempty"`
 }
 
 // ControllerState is the part of a Snapshot that a controller keeps between syncs. The fields have the

@@ -24,6 +24,7 @@ func (c *cluster) planWarnings(plan *Plan) {
 		plan.Warnings = append(plan.Warnings, c.ds.warning(UnparsableGeneration, err))
 	}
 	c.planInvalidPolicy(plan)
+	c.planUnknownFields(plan)
 	plan.Warnings = append(plan.Warnings, c.history.warnings...)
 	c.planPodWarnings(plan)
 }

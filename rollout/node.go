@@ -35,6 +35,8 @@ type Pod struct {
 	Terminating bool
 	// Object is the pod itself. Only a [Policy] reads it.
 	Object *corev1.Pod
+	// Attempt is the running update. Only a [Policy] reads it. If it is nil, the policy knows only the pod.
+	Attempt *Attempt
 }
 
 // available reports whether there is a pod and it is available.

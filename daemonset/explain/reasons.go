@@ -169,6 +169,9 @@ func skipSentences(reason daemonset.Reason) (means, next string) {
 	case daemonset.SelectsEverything:
 		return "The selector is empty and would match every pod in the namespace.",
 			"The controller changes nothing. Recreate the DaemonSet with a selector, because a selector cannot be changed."
+	case daemonset.UnknownTemplateFields:
+		return "The pod template has fields that this program does not know, so it plans no changes of pods.",
+			"Upgrade the program, or remove the fields. This does not stop kube-controller-manager."
 	case daemonset.RevisionCollision:
 		return "Another revision already has the name of the new revision.",
 			"The next sync tries another name. Until then, the controller creates and deletes no pods."

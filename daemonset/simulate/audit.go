@@ -130,10 +130,11 @@ func (s *simulation) terms(n *node) rollout.Terms {
 	if s.policy.Node == nil {
 		return rollout.Terms{}
 	}
+	attempt := &rollout.Attempt{Hashes: append([]string{s.result.Revision.Hash}, s.equal...)}
 	pods := make([]rollout.Pod, len(n.pods))
 	for i, p := range n.pods {
 		health, _ := s.health(p)
-		pods[i] = rollout.Pod{Name: p.obj.Name, UID: p.obj.UID, Updated: s.isUpdated(p), Health: health, Terminating: p.terminating(), Object: p.obj}
+		pods[i] = rollout.Pod{Name: p.obj.Name, UID: p.obj.UID, Updated: s.isUpdated(p), Health: health, Terminating: p.terminating(), Object: p.obj, Attempt: attempt}
 	}
 	return s.policy.Node(n.obj, pods, s.clock())
 }

@@ -127,7 +127,7 @@ func (s *simulation) sync() (again bool, err error) {
 		return false, err
 	}
 	if plan.Revision != s.result.Revision {
-		s.result.Revision = plan.Revision
+		s.result.Revision, s.equal = plan.Revision, plan.EqualHashes
 		for _, n := range s.nodes { // other pods are updated now
 			s.recount(n)
 		}

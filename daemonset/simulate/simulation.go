@@ -29,6 +29,7 @@ type simulation struct {
 	backoff   backoff.Store
 	suspended []daemonset.Suspension
 	policy    rollout.Policy
+	equal     []string        // Plan.EqualHashes
 	nodes     []*node         // by name
 	pods      map[string]*pod // pods of the DaemonSet by name; nil for a deleted pod, so that no new pod gets its name
 	podTotal  int             // without deleted pods
@@ -58,6 +59,7 @@ func newSimulation(snapshot daemonset.Snapshot, o Options, plan daemonset.Plan) 
 	ds.UID = cmp.Or(ds.UID, "simulated") // as the API server does for a new DaemonSet
 	snapshot.Objects.DaemonSet = &ds
 	s := &simulation{
+		equal:     plan.EqualHashes,
 		options:   o,
 		planner:   daemonset.NewPlanner(o.Plan),
 		backoff:   backoff.Store{Policy: o.Plan.Backoff},
@@ -180,7 +182,7 @@ func (s *simulation) node(name string) *node {
 
 // isUpdated reports whether a pod has the current revision, or the generation of a DaemonSet from extensions/v1beta1.
 func (s *simulation) isUpdated(p *pod) bool {
-	if hash := s.result.Revision.Hash; hash != "" && p.obj.Labels[appsv1.ControllerRevisionHashLabelKey] == hash {
+	if hash := p.obj.Labels[appsv1.ControllerRevisionHashLabelKey]; hash != "" && hash == s.result.Revision.Hash || slices.Contains(s.equal, hash) {
 		return true
 	}
 	generation, err := strconv.ParseInt(s.planner.DaemonSet().Annotations[appsv1.DeprecatedTemplateGeneration], 10, 64)

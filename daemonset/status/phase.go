@@ -44,7 +44,7 @@ func skippedPhase(reason daemonset.Reason) Phase {
 		return ""
 	case daemonset.SetDeleting:
 		return Terminating
-	case daemonset.SelectsEverything:
+	case daemonset.SelectsEverything, daemonset.UnknownTemplateFields:
 		return Stalled
 	case daemonset.WritesPending:
 		return Waiting

@@ -131,15 +131,26 @@ func (e *evaluation) message() string {
 	case Progressing, Waiting, Stalled:
 		parts = append(parts, e.causes()...)
 	}
-	for _, w := range e.plan.Warnings {
-		if w.Reason == daemonset.InvalidPolicy {
-			parts = append(parts, "the rollout policy is invalid: "+plain.Clip(w.Detail))
-		}
-	}
+	parts = append(parts, e.warnings()...)
 	if r.ObservedGeneration < r.Generation {
 		parts = append(parts, fmt.Sprintf("the controller has not observed generation %d yet", r.Generation))
 	}
 	return strings.Join(parts, "; ")
+}
+
+// warnings returns the warnings of the plan that can stop an update.
+func (e *evaluation) warnings() []string {
+	var texts []string
+	for _, w := range e.plan.Warnings {
+		switch w.Reason {
+		case daemonset.InvalidPolicy:
+			texts = append(texts, "the rollout policy is invalid: "+plain.Clip(w.Detail))
+		case daemonset.UnknownTemplateFields:
+			texts = append(texts, "upgrade this program, because it does not know "+plain.Clip(w.Detail))
+		default:
+		}
+	}
+	return texts
 }
 
 // causes returns what the plan changes and what nodes wait for. For a stalled DaemonSet, it returns the oldest overdue

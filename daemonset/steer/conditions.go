@@ -113,7 +113,7 @@ func conditionOf(ds *appsv1.DaemonSet, t appsv1.DaemonSetConditionType) appsv1.D
 	return appsv1.DaemonSetCondition{}
 }
 
-// isLastComplete reports whether all nodes had this revision when the last update was complete.
-func isLastComplete(ds *appsv1.DaemonSet, revision string) bool {
-	return IsSteered(ds) && conditionOf(ds, Steered).Reason == revision
+// isLastComplete reports whether all nodes had one of these revisions when the last update was complete.
+func isLastComplete(ds *appsv1.DaemonSet, hashes []string) bool {
+	return IsSteered(ds) && slices.Contains(hashes, conditionOf(ds, Steered).Reason)
 }

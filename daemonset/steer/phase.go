@@ -50,6 +50,8 @@ func problemOf(ds *appsv1.DaemonSet, plan daemonset.Plan, program string) Phase 
 		return SpecNotObserved
 	case policyError(plan) != "":
 		return InvalidPolicy
+	case plan.Revision.Hash == "": // only the DaemonSet controller can create the revision of a template with unknown fields
+		return SpecNotObserved
 	}
 	return ""
 }
@@ -57,7 +59,7 @@ func problemOf(ds *appsv1.DaemonSet, plan daemonset.Plan, program string) Phase 
 // phaseOf returns the phase of an update with this plan. After the end of an update, a pod that restarts or a new node does not
 // change the phase.
 func phaseOf(ds *appsv1.DaemonSet, plan daemonset.Plan) Phase {
-	wasComplete := isLastComplete(ds, plan.Revision.Hash) && conditionOf(ds, Reconciling).Reason == string(Complete)
+	wasComplete := isLastComplete(ds, append([]string{plan.Revision.Hash}, plan.EqualHashes...)) && conditionOf(ds, Reconciling).Reason == string(Complete)
 	phase := Complete
 	for i := range plan.Nodes {
 		n := &plan.Nodes[i]

@@ -56,7 +56,7 @@ func Next(s daemonset.Snapshot, o Options) (Decision, error) {
 		return Decision{}, err
 	}
 	d := Decision{Plan: daemonset.Plan{
-		DaemonSetRef: plan.DaemonSetRef, Owner: plan.Owner, Revision: plan.Revision,
+		DaemonSetRef: plan.DaemonSetRef, Owner: plan.Owner, Revision: plan.Revision, EqualHashes: plan.EqualHashes,
 		Nodes: plan.Nodes, Warnings: plan.Warnings, NextChange: plan.NextChange,
 	}}
 	if plan.Reason != "" {
@@ -81,7 +81,7 @@ func rollingUpdate(s daemonset.Snapshot, o daemonset.Options) (daemonset.Plan, e
 		s.Objects.Pods = withoutFinishedPods(s.Objects.Pods)
 		o.Policy = steeringPolicy(o)
 	}
-	o.Burst = math.MaxInt32
+	o.Burst, o.Steer = math.MaxInt32, true
 	plan, err := daemonset.Compute(s, o)
 	if err == nil && len(plan.Creates) > 0 {
 		s.Objects.Pods = withMissingPods(s, plan)
@@ -149,7 +149,7 @@ func steeringPolicy(o daemonset.Options) func(*appsv1.DaemonSet) (rollout.Policy
 		p = rollout.All(p) // sets both functions
 		matcher := placement.NewMatcher(&ds.Spec.Template.Spec, o.Placement)
 		isProven := func(pod rollout.Pod) bool {
-			return pod.Updated && isLastComplete(ds, pod.Object.Labels[appsv1.ControllerRevisionHashLabelKey])
+			return pod.Updated && isLastComplete(ds, pod.Attempt.Hashes)
 		}
 		return rollout.Policy{Update: p.Update, Node: func(node *corev1.Node, pods []rollout.Pod, now time.Time) rollout.Terms {
 			if !matcher.Decide(node).ShouldRun() {

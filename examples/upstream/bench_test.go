@@ -2,6 +2,7 @@ package upstream_test
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"runtime"
 	"testing"
 	"time"
@@ -26,12 +27,24 @@ func BenchmarkSideBySide(b *testing.B) {
 	for _, state := range []string{"steady", "update"} {
 		for _, affinity := range []string{"none", "exclusion"} {
 			for _, nodes := range []int{100, 1000, 5000} {
-				b.Run(fmt.Sprintf("state=%s/affinity=%s/nodes=%d", state, affinity, nodes), func(b *testing.B) {
-					sideBySide(b, newSnapshot(b, nodes, state == "update", affinity == "exclusion"))
-				})
+				for _, order := range []string{"sorted", "random"} {
+					b.Run(fmt.Sprintf("state=%s/affinity=%s/nodes=%d/order=%s", state, affinity, nodes, order), func(b *testing.B) {
+						s := newSnapshot(b, nodes, state == "update", affinity == "exclusion")
+						if order == "random" {
+							shuffle(s.Objects.Nodes, 1)
+							shuffle(s.Objects.Pods, 2)
+						}
+						sideBySide(b, s)
+					})
+				}
 			}
 		}
 	}
+}
+
+// shuffle gives objects the order that an informer cache returns.
+func shuffle[T any](objects []T, seed uint64) {
+	rand.New(rand.NewPCG(seed, 0)).Shuffle(len(objects), func(i, j int) { objects[i], objects[j] = objects[j], objects[i] })
 }
 
 func sideBySide(b *testing.B, s daemonset.Snapshot) {

@@ -103,7 +103,14 @@ func Bake(d time.Duration) rollout.Policy {
 func Approval(approved ...string) rollout.Policy {
 	return rollout.Policy{Node: func(_ *corev1.Node, pods []rollout.Pod, _ time.Time) rollout.Terms {
 		pod := updatedPod(pods, rollout.Available)
-		return rollout.Terms{Pending: pod != nil && !slices.Contains(approved, pod.Labels[appsv1.ControllerRevisionHashLabelKey])}
+		if pod == nil {
+			return rollout.Terms{}
+		}
+		hashes := []string{pod.Labels[appsv1.ControllerRevisionHashLabelKey]}
+		if attempt := pods[0].Attempt; attempt != nil {
+			hashes = append(hashes, attempt.Hashes...)
+		}
+		return rollout.Terms{Pending: !slices.ContainsFunc(hashes, func(hash string) bool { return slices.Contains(approved, hash) })}
 	}}
 }
 
