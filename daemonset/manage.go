@@ -77,7 +77,7 @@ func (r *rules) manage(n *node, out *outcome) {
 		out.addDeletes(n, NodeMissing, func(p *pod) bool { return !p.bound })
 	case !n.decision.ShouldContinueRunning():
 		out.addDeletes(n, NodeUnsuitable, func(p *pod) bool { return p.state != Terminating })
-	case n.shuttingDown: // its kubelet terminates the live pods and rejects new ones
+	case n.shuttingDown: // a new pod would end with the node
 		r.deleteFinished(n, out)
 		if len(n.pods) != 1 && n.decision.ShouldRun() {
 			out.wait = cmp.Or(out.wait, &wait{reason: ShuttingDown})

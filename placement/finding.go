@@ -122,14 +122,13 @@ const (
 	VolumeCountExceeded Code = "VolumeCountExceeded"
 
 	// NodeMemoryPressure means that the node has little memory. The kubelet would evict a
-	// best-effort pod first.
+	// best-effort pod first. Daemon pods tolerate this by default; see package fit.
 	NodeMemoryPressure Code = "NodeMemoryPressure"
 
 	// NodeDiskPressure means that the node has little disk space.
 	NodeDiskPressure Code = "NodeDiskPressure"
 
-	// NodePIDPressure means that the node has few process IDs. Only an option of package fit checks
-	// it.
+	// NodePIDPressure means that the node has few process IDs.
 	NodePIDPressure Code = "NodePIDPressure"
 
 	// NodeNotReady means that the Ready condition of the node is not True. Only an option of

@@ -13,10 +13,12 @@ const (
 )
 
 // IsShuttingDown reports whether the conditions GracefulNodeShutdownInProgress and DrainInProgress of a
-// node are both True. The kubelet then terminates the pods on the node and rejects new ones. A nil node is
-// not shutting down.
+// node are both True. A nil node is not shutting down.
 //
-// KEP-6249 proposes this meaning. By default, Kubernetes v1.37.2 does not set these conditions. The draft of
+// In Kubernetes v1.37.2, only an administrator sets and clears these conditions, and the kubelet ignores them. If they
+// remain after a restart, the node gets no new pod until one of them is cleared.
+//
+// KEP-6249 proposes this meaning. The draft of
 // September 2026 also has a later phase for critical pods, which this function does not know.
 func IsShuttingDown(node *corev1.Node) bool {
 	isTrue := func(kind corev1.NodeConditionType) bool {

@@ -56,8 +56,8 @@ func fitSentences(code placement.Code) (means, next string) {
 func conditionSentences(code placement.Code) (means, next string) {
 	switch code {
 	case placement.NodeShuttingDown:
-		return "The node is shutting down, and its kubelet rejects new pods.",
-			"The node gets a pod when it has restarted, or when the shutdown is cancelled."
+		return "The node is marked as shutting down.",
+			"The node gets a pod when one of these conditions is cleared. Kubernetes v1.37 does not clear them, even after a restart."
 	case placement.NodeMemoryPressure:
 		return "The node has little memory, and the kubelet would evict a pod without requests first.",
 			"To resolve this, free memory on the node, or add a cpu or memory request to the pod template."

@@ -81,7 +81,7 @@ func podWaitSentences(reason daemonset.Reason) (means, next string) {
 			"The controller creates a pod as soon as it fits."
 	case daemonset.ShuttingDown:
 		return "The node is shutting down, so the controller neither creates nor replaces a pod there.",
-			"The controller continues when the node has restarted, or when the shutdown is cancelled."
+			"The controller continues when an administrator or a tool clears the shutdown conditions of the node."
 	case daemonset.BurstExceeded:
 		return "The plan already contains as many changes as one sync can make.",
 			"A later sync makes this change."

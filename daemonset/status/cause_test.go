@@ -75,6 +75,9 @@ func TestCauses(t *testing.T) {
 	}{
 		{name: "crash loop", change: waiting("CrashLoopBackOff"), cause: status.CrashLoop, text: "container main: CrashLoopBackOff: details", since: time.Hour, counts: func(c status.Counts) int { return c.CrashLoop }},
 		{name: "image", change: waiting("ImagePullBackOff"), cause: status.ImagePull, text: "container main: ImagePullBackOff: details", since: time.Hour, counts: func(c status.Counts) int { return c.ImagePull }},
+		{name: "before create", change: waiting("PreCreateHookError"), cause: status.BadConfig, text: "container main: PreCreateHookError: details", since: time.Hour},
+		{name: "before start", change: waiting("PreStartHookError"), cause: status.BadConfig, text: "container main: PreStartHookError: details", since: time.Hour},
+		{name: "after start", change: waiting("PostStartHookError"), cause: status.BadConfig, text: "container main: PostStartHookError: details", since: time.Hour},
 		{name: "config", change: waiting("CreateContainerConfigError"), cause: status.BadConfig, text: "container main: CreateContainerConfigError: details", since: time.Hour},
 		{name: "creating", why: "this is no error", change: waiting("ContainerCreating"), cause: status.NotReady, text: "ContainersNotReady", since: time.Hour},
 		{

@@ -186,7 +186,7 @@ func causeOf(waitingReason string) Cause {
 		return ImagePull
 	case "CrashLoopBackOff":
 		return CrashLoop
-	case "CreateContainerConfigError", "CreateContainerError", "RunContainerError", "PreStartHookError", "PostStartHookError":
+	case "CreateContainerConfigError", "CreateContainerError", "RunContainerError", "PreCreateHookError", "PreStartHookError", "PostStartHookError":
 		return BadConfig
 	}
 	return ""

@@ -37,6 +37,7 @@ func (c *Cluster) showPlan(words []string) (string, error) {
 		"surge":                  oneOf(&o.Surge, map[string]daemonset.SurgePolicy{"with-room": daemonset.SurgeIfFits, "or-replace": daemonset.SurgeOrReplace}),
 		"profile":                oneOf(&o.EmulatedVersion, map[string]rollout.EmulatedVersion{"v1.27": rollout.Kubernetes127, "v1.12": rollout.Kubernetes112}),
 		"comparison-tolerations": flag(&o.Placement.ComparisonTolerations),
+		"omit-toleration":        func(key string) error { o.Placement.OmitTolerations = []string{key}; return nil },
 		"policy": func(value string) error {
 			o.Policy = func(ds *appsv1.DaemonSet) (rollout.Policy, error) {
 				ds = ds.DeepCopy()

@@ -18,14 +18,17 @@ func (m *Matcher) checkConditions(node *corev1.Node) []placement.Finding {
 			findings = append(findings, placement.Finding{Code: code, Detail: detail})
 		}
 	}
-	if m.bestEffort {
-		check(corev1.NodeMemoryPressure, placement.NodeMemoryPressure)
+	// The kubelet of Kubernetes v1.37.2 admits critical pods under any pressure.
+	if !m.critical || m.options.NodeConditions {
+		if m.needsMemory {
+			check(corev1.NodeMemoryPressure, placement.NodeMemoryPressure)
+		}
+		check(corev1.NodeDiskPressure, placement.NodeDiskPressure)
+		check(corev1.NodePIDPressure, placement.NodePIDPressure)
 	}
-	check(corev1.NodeDiskPressure, placement.NodeDiskPressure)
 	if !m.options.NodeConditions {
 		return findings
 	}
-	check(corev1.NodePIDPressure, placement.NodePIDPressure)
 	if !m.hostNetwork {
 		check(corev1.NodeNetworkUnavailable, placement.NodeNetworkUnavailable)
 	}
@@ -52,6 +55,14 @@ func conditionProblem(node *corev1.Node, kind corev1.NodeConditionType) string {
 		detail += ", " + condition.Reason
 	}
 	return text.Limit(detail)
+}
+
+// toleratesMemoryPressure reports whether a daemon pod tolerates the taint of a node with little memory. The kubelet then
+// admits the pod, even if it is best-effort.
+func toleratesMemoryPressure(spec *corev1.PodSpec, options placement.Options) bool {
+	taint := corev1.Taint{Key: corev1.TaintNodeMemoryPressure, Effect: corev1.TaintEffectNoSchedule}
+	node := &corev1.Node{Spec: corev1.NodeSpec{Taints: []corev1.Taint{taint}}}
+	return placement.NewMatcher(&corev1.PodSpec{Tolerations: spec.Tolerations}, options).Decide(node) == placement.Run
 }
 
 // isBestEffort reports whether a pod has neither requests nor limits for CPU and memory. The

@@ -9,6 +9,10 @@
 // own pods. Resources, host ports and volumes are counted as in the scheduler of Kubernetes
 // v1.37.2.
 //
+// Node pressure has the same effect as in the kubelet of v1.37.2. It never prevents a critical pod. Disk and PID pressure
+// prevent all other pods. Memory pressure prevents only best-effort pods that do not tolerate it, and daemon pods tolerate
+// it by default.
+//
 // The package does not check pod affinity, topology spread constraints and these three features of
 // the scheduler:
 //
@@ -51,8 +55,8 @@ type Options struct {
 	// are the keys of labels that it must not have.
 	RequiredLabels, ExcludedLabels []string
 
-	// NodeConditions also checks three conditions that daemon pods tolerate: Ready, PIDPressure
-	// and, without host network, NetworkUnavailable. A new pod then waits until the node is ready.
+	// NodeConditions also checks conditions under which the kubelet admits a daemon pod: Ready and, without host network,
+	// NetworkUnavailable. Critical pods then also wait under pressure, and all best-effort pods under memory pressure.
 	// Existing pods stay.
 	NodeConditions bool
 }
@@ -63,7 +67,8 @@ type Matcher struct {
 	options       Options
 	placement     *placement.Matcher
 	requests      []amount // none for critical pods
-	bestEffort    bool
+	critical      bool
+	needsMemory   bool // memory pressure prevents the pod
 	hostNetwork   bool
 	ports         []hostPort
 	disks         []disk
@@ -87,14 +92,15 @@ func NewMatcher(spec *corev1.PodSpec, options Options) *Matcher {
 	m := &Matcher{
 		options:     options,
 		placement:   placement.NewMatcher(spec, options.Placement),
-		bestEffort:  isBestEffort(spec),
+		critical:    isCritical(spec),
+		needsMemory: isBestEffort(spec) && (options.NodeConditions || !toleratesMemoryPressure(spec, options.Placement)),
 		hostNetwork: spec.HostNetwork,
 		ports:       hostPorts(spec),
 		disks:       disksOf(spec.Volumes, options.Namespace, ""),
 		volumes:     volumesByClaim(options.PersistentVolumes),
 		csiNodes:    map[string]*storagev1.CSINode{},
 	}
-	if !isCritical(spec) {
+	if !m.critical {
 		m.requests = amountsOf(Requests(spec))
 	}
 	m.claimed = claimedVolumes(m.disks, m.volumes)

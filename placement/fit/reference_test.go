@@ -168,9 +168,11 @@ func reference(spec *corev1.PodSpec, n *corev1.Node, pods, own []*corev1.Pod) (a
 	bare := spec.DeepCopy()
 	bare.Overhead = nil // it has no effect on the QoS class
 	asked := referenceRequests(bare)
+	tolerant := slices.ContainsFunc(spec.Tolerations, func(t corev1.Toleration) bool { return t.Key == "" && t.Effect != corev1.TaintEffectNoExecute })
 	for _, c := range n.Status.Conditions {
-		prevents := c.Type == corev1.NodeDiskPressure || c.Type == corev1.NodeMemoryPressure && asked["cpu"] == 0 && asked["memory"] == 0
-		if prevents && c.Status == corev1.ConditionTrue {
+		prevents := c.Type == corev1.NodeDiskPressure || c.Type == corev1.NodePIDPressure ||
+			c.Type == corev1.NodeMemoryPressure && !tolerant && asked["cpu"] == 0 && asked["memory"] == 0
+		if prevents && spec.PriorityClassName != "system-node-critical" && c.Status == corev1.ConditionTrue {
 			schedule = false
 			note(placement.Code("Node"+c.Type), "")
 		}
@@ -250,7 +252,7 @@ func (w generator) node() *corev1.Node {
 func TestEvaluateAgainstReference(t *testing.T) {
 	w := generator{rand.New(rand.NewPCG(7, 11))}
 	occurred := map[string]int{}
-	runs := gen.Seeds(3_000, 10_000)
+	runs := gen.Seeds(5_000, 10_000)
 	for range runs {
 		spec, n := w.spec(), w.node()
 		var pods, own []*corev1.Pod
@@ -263,7 +265,7 @@ func TestEvaluateAgainstReference(t *testing.T) {
 			}
 		}
 		answers, codes := reference(spec, n, pods, own)
-		got := fit.NewMatcher(spec, fit.Options{}).Evaluate(n, fit.NewOccupancy(pods...), own...)
+		got := fit.NewMatcher(spec, fit.Options{Placement: placement.Options{OmitTolerations: []string{corev1.TaintNodeMemoryPressure}}}).Evaluate(n, fit.NewOccupancy(pods...), own...)
 		var found []string
 		for _, f := range got.Findings {
 			what := ""
@@ -279,7 +281,7 @@ func TestEvaluateAgainstReference(t *testing.T) {
 		occurred[got.Decision.String()]++
 	}
 	for _, what := range []string{
-		"Run", "Suspend", "Keep", "Exclude", "InsufficientResources", "HostPortTaken", "NodeMemoryPressure", "NodeDiskPressure",
+		"Run", "Suspend", "Keep", "Exclude", "InsufficientResources", "HostPortTaken", "NodeMemoryPressure", "NodeDiskPressure", "NodePIDPressure",
 		"NodeSelectorMismatch", "UntoleratedNoScheduleTaint", "UntoleratedNoExecuteTaint",
 	} {
 		assert.Greater(t, occurred[what], 50, "%s is too rare", what)
