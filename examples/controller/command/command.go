@@ -35,6 +35,8 @@ type Program struct {
 	Configure func(*clientgo.Config) // completes the configuration after the flags have been parsed
 	// Plan returns the plan that /plans shows.
 	Plan func(daemonset.Snapshot, daemonset.Options) (daemonset.Plan, error)
+
+	deprecatedFlags func(*options, *flag.FlagSet) // nil means none
 }
 
 // Main runs the program with the signals and the output of the process, and returns the exit status. After the first
@@ -69,7 +71,7 @@ func (p *Program) Run(ctx context.Context, args []string, stdout, stderr io.Writ
 		return 0
 	}
 	cfg := o.config(p, stderr)
-	if err = o.connect(&cfg); err == nil {
+	if err = o.connect(&cfg, serviceAccountDir); err == nil {
 		err = p.serve(ctx, &o, cfg)
 	}
 	if err != nil {
@@ -89,6 +91,9 @@ func version() string {
 // serve reconciles until ctx is done.
 func (p *Program) serve(ctx context.Context, o *options, cfg clientgo.Config) error {
 	p.Configure(&cfg)
+	if err := validateLease(cfg.Leader); err != nil {
+		return err
+	}
 	logger := cfg.Logger
 	ctx = logr.NewContextWithSlogLogger(ctx, logger) // for the log lines of client-go
 	served := &plans{compute: p.Plan, syncs: map[types.NamespacedName]lastSync{}}

@@ -59,6 +59,24 @@ func TestClasses(t *testing.T) {
 	require.NoError(t, err)
 }
 
+func TestClassWithOwnLeaseName(t *testing.T) {
+	client := newClient(node("a"), daemonSet("agent", "GPU_nodes"))
+	start(t, client, "--listen=", "--class=GPU_nodes", "--leader-elect-resource-name=gpu")
+	eventually(t, func() bool { return len(pods(t, client, "agent")) == 1 })
+}
+
+func TestComparisonTolerations(t *testing.T) {
+	for operator, value := range map[corev1.TolerationOperator]string{corev1.TolerationOpGt: "1", corev1.TolerationOpLt: "9"} {
+		n, ds := node("a"), daemonSet("agent", "")
+		n.Spec.Taints = []corev1.Taint{{Key: "level", Value: "5", Effect: corev1.TaintEffectNoExecute}}
+		ds.Spec.Template.Spec.Tolerations = []corev1.Toleration{{Key: "level", Operator: operator, Value: value}}
+		client := newClient(n, ds)
+		p := start(t, client, "--listen=127.0.0.1:0")
+		eventually(t, func() bool { return len(pods(t, client, "agent")) == 1 })
+		assert.Contains(t, p.get(t, "/plans/ops/agent"), "node  a  Run", "the pod stays")
+	}
+}
+
 func TestPodNames(t *testing.T) {
 	names := map[string]bool{}
 	for range 2 {
@@ -91,6 +109,7 @@ func TestExitStatus(t *testing.T) {
 		want string
 	}{
 		{[]string{"-h"}, 0, "-leader-elect-resource-namespace"},
+		{[]string{"--help"}, 0, `append ",-daemonset" to`}, // the name that all supported versions know
 		{[]string{"--version"}, 0, "daemonplan-controller "},
 		{[]string{"--workers=many"}, 2, `invalid value "many" for flag -workers`},
 		{[]string{"--pod-names=mine"}, 2, "must be unique or deterministic; see -h for the flags"},
@@ -114,8 +133,12 @@ func TestInvalidConfig(t *testing.T) {
 	_, address, _ := strings.Cut(listening.log.String(), "msg=listening address=")
 	address, _, _ = strings.Cut(address, "\n")
 	for args, want := range map[string]string{
-		"--listen=" + address:              "--listen: listen tcp " + address,
-		"--leader-elect-lease-duration=5s": "leaseDuration must be greater than renewDeadline",
+		"--listen=" + address:                   "--listen: listen tcp " + address,
+		"--class=GPU_nodes":                     `the lease name "daemonplan-controller-GPU_nodes" is invalid`,
+		"--class=" + strings.Repeat("a", 240):   "no more than 253",
+		"--leader-elect-resource-name=a/b":      `the lease name "a/b" is invalid`,
+		"--leader-elect-resource-namespace=a.b": `--leader-elect-resource-namespace "a.b" is invalid`,
+		"--leader-elect-lease-duration=5s":      "leaseDuration must be greater than renewDeadline",
 	} {
 		require.ErrorContains(t, command.Serve(t.Context(), []string{args}, newClient(), &output{}), want)
 	}

@@ -16,20 +16,21 @@ const ClassAnnotation = "daemonplan.dev/class"
 
 // Controller returns the program that replaces the DaemonSet controller of kube-controller-manager.
 func Controller() *Program {
-	c := &controller{podNames: newChoice("unique", "deterministic")}
+	c := &controller{podNames: podNames{newChoice("unique", "deterministic")}}
 	return &Program{
 		Name: "daemonplan-controller",
 		Help: `replaces the DaemonSet controller of kube-controller-manager.
-Turn that controller off: start kube-controller-manager with --controllers=*,-daemonset-controller.
+Turn that controller off: append ",-daemonset" to the flag --controllers of kube-controller-manager.
+If it has no such flag, add --controllers=*,-daemonset.
 With --dry-run, the program only reports changes, and both controllers can run at the same time.`,
-		Flags: c.addFlags, Configure: c.configure, Plan: daemonset.Compute,
+		Flags: c.addFlags, Configure: c.configure, Plan: daemonset.Compute, deprecatedFlags: addDeprecatedFlags,
 	}
 }
 
 // controller contains the values of the flags that only the controller has.
 type controller struct {
 	class     string
-	podNames  choice
+	podNames  podNames
 	placePods bool
 }
 
@@ -42,6 +43,9 @@ func (c *controller) addFlags(f *flag.FlagSet) {
 func (c *controller) configure(cfg *clientgo.Config) {
 	cfg.Driver.Select = func(ds *appsv1.DaemonSet) bool { return ds.Annotations[ClassAnnotation] == c.class }
 	cfg.Driver.DeterministicNames = c.podNames.value == "deterministic"
+	if c.podNames.value == serverPodNames {
+		cfg.Logger.Warn("deprecated flag", "advice", "--pod-names=server: use --pod-names=unique")
+	}
 	if c.placePods {
 		cfg.Driver.Options.Scheduling = &fit.Options{}
 	}

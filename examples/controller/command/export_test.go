@@ -5,6 +5,7 @@ import (
 	"flag"
 	"io"
 
+	"github.com/daemonplan/daemonplan/clusterapi/clientgo"
 	"k8s.io/client-go/kubernetes"
 )
 
@@ -22,3 +23,15 @@ func Serve(ctx context.Context, args []string, client kubernetes.Interface, log 
 
 // Flags returns the flags with their defaults.
 func Flags() *flag.FlagSet { return new(options).flags(Controller()) }
+
+// Connect returns the configuration of a connected program. The files of its service account are in accountDir.
+func Connect(p *Program, args []string, accountDir string, log io.Writer) (clientgo.Config, error) {
+	var o options
+	if err := o.flags(p).Parse(args); err != nil {
+		return clientgo.Config{}, err
+	}
+	cfg := o.config(p, log)
+	err := o.connect(&cfg, accountDir)
+	p.Configure(&cfg)
+	return cfg, err
+}

@@ -79,6 +79,7 @@ func TestManifestNames(t *testing.T) {
 func TestDeployment(t *testing.T) {
 	deployment := only[*appsv1.Deployment](t, manifests.Deployment)
 	container := deployment.Spec.Template.Spec.Containers[0]
+	assert.Equal(t, "linux", deployment.Spec.Template.Spec.NodeSelector[corev1.LabelOSStable])
 	flags := command.Flags()
 	require.NoError(t, flags.Parse(container.Args))
 	assert.Equal(t, deployment.Namespace, flags.Lookup("leader-elect-resource-namespace").Value.String())

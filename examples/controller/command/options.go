@@ -2,20 +2,18 @@ package command
 
 import (
 	"cmp"
-	"errors"
 	"flag"
 	"fmt"
 	"io"
 	"log/slog"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/daemonplan/daemonplan/clusterapi"
 	"github.com/daemonplan/daemonplan/clusterapi/clientgo"
 	"github.com/daemonplan/daemonplan/rollout/policy"
-	"k8s.io/client-go/kubernetes"
-	"k8s.io/client-go/rest"
-	"k8s.io/client-go/tools/clientcmd"
+	"k8s.io/apimachinery/pkg/util/validation"
 )
 
 // options contains the values of the flags.
@@ -23,6 +21,7 @@ type options struct {
 	kubeconfig, server string
 	qps                float64
 	burst              int
+	connectTimeout     time.Duration // zero means the default of client-go
 
 	controller   clientgo.Config
 	dryRunEvents bool
@@ -33,6 +32,7 @@ type options struct {
 	logFormat choice
 	logLevel  slog.Level
 	version   bool
+	warnings  []string // about deprecated flags
 }
 
 // choice is a flag with a fixed set of values. The first value is the default.
@@ -58,7 +58,7 @@ func (o *options) flags(p *Program) *flag.FlagSet {
 	o.logFormat = newChoice("text", "json")
 	f := flag.NewFlagSet(p.Name, flag.ContinueOnError)
 	f.StringVar(&o.kubeconfig, "kubeconfig", "", "`file` with the address of the API server and the credentials; default: $KUBECONFIG, ~/.kube/config or the service account of the pod")
-	f.StringVar(&o.server, "server", "", "`address` of the API server; takes precedence over the kubeconfig")
+	f.StringVar(&o.server, "server", "", "`address` of the API server; takes precedence over the kubeconfig. In a pod without a kubeconfig, an https:// address uses the service account")
 	f.Float64Var(&o.qps, "kube-api-qps", 20, "requests per second to the API server; negative means no limit")
 	f.IntVar(&o.burst, "kube-api-burst", 30, "requests to the API server in a burst")
 
@@ -81,6 +81,9 @@ func (o *options) flags(p *Program) *flag.FlagSet {
 	if p.Flags != nil {
 		p.Flags(f)
 	}
+	if p.deprecatedFlags != nil {
+		p.deprecatedFlags(o, f)
+	}
 	return f
 }
 
@@ -93,6 +96,11 @@ func (o *options) config(p *Program, log io.Writer) clientgo.Config {
 	if o.logFormat.value == "json" {
 		cfg.Logger = slog.New(slog.NewJSONHandler(log, level))
 	}
+	for _, warning := range o.warnings {
+		cfg.Logger.Warn("deprecated flag", "advice", warning)
+	}
+	// The API server accepts the operators Gt and Lt only if the cluster has enabled them.
+	cfg.Driver.Options.Placement.ComparisonTolerations = true
 	cfg.Driver.Options.Policy = policy.FromAnnotation(policy.Annotation)
 	if o.leaderElect && !cfg.Driver.DryRun {
 		leader := o.leader
@@ -102,37 +110,16 @@ func (o *options) config(p *Program, log io.Writer) clientgo.Config {
 	return cfg
 }
 
-// connect adds the clients to the configuration, and checks that the API server responds.
-func (o *options) connect(cfg *clientgo.Config) error {
-	rules := clientcmd.NewDefaultClientConfigLoadingRules()
-	rules.ExplicitPath = o.kubeconfig
-	overrides := &clientcmd.ConfigOverrides{}
-	overrides.ClusterInfo.Server = o.server
-	config, err := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, overrides).ClientConfig()
-	if clientcmd.IsEmptyConfig(err) {
-		return errors.New("no API server is configured: set --kubeconfig or --server, or run kubectl config use-context")
+// validateLease returns an error if the API server would refuse the lease, because the program could never lead.
+func validateLease(leader *clientgo.LeaderConfig) error {
+	if leader == nil {
+		return nil
 	}
-	if err != nil {
-		return fmt.Errorf("kubeconfig: %w", err)
+	if problems := validation.IsDNS1123Label(leader.Namespace); len(problems) > 0 {
+		return fmt.Errorf("--leader-elect-resource-namespace %q is invalid: %s", leader.Namespace, problems[0])
 	}
-	rest.AddUserAgent(config, cfg.Name)
-	config.ContentType = "application/vnd.kubernetes.protobuf"
-	config.QPS, config.Burst = float32(o.qps), o.burst
-	if cfg.Client, err = kubernetes.NewForConfig(config); err != nil {
-		return err
+	if problems := validation.IsDNS1123Subdomain(leader.Name); len(problems) > 0 {
+		return fmt.Errorf("the lease name %q is invalid; set another one with --leader-elect-resource-name: %s", leader.Name, problems[0])
 	}
-	if cfg.Leader != nil {
-		lease := rest.CopyConfig(config)
-		lease.QPS = -1                               // other requests must not delay the lease
-		lease.Timeout = cfg.Leader.RenewDeadline / 2 // so that there is time for a second attempt
-		if cfg.Leader.Client, err = kubernetes.NewForConfig(lease); err != nil {
-			return err
-		}
-	}
-	version, err := cfg.Client.Discovery().ServerVersion()
-	if err != nil {
-		return fmt.Errorf("cannot use the API server at %s: %w", config.Host, err)
-	}
-	cfg.Logger.Info("connected", "server", config.Host, "version", version.GitVersion)
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/daemonplan/daemonplan/clusterapi"
 	"github.com/daemonplan/daemonplan/clusterapi/controllerruntime"
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/placement"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -42,7 +43,9 @@ func NewManager(config *rest.Config, options ctrl.Options) (ctrl.Manager, error)
 }
 
 // PlanOptions returns the options for plans.
-func PlanOptions() daemonset.Options { return daemonset.Options{CustomizePod: setRequests} }
+func PlanOptions() daemonset.Options {
+	return daemonset.Options{CustomizePod: setRequests, Placement: placement.Options{ComparisonTolerations: true}}
+}
 
 // DaemonSet implements controllerruntime.Owner.
 func (a *NodeAgent) DaemonSet() *appsv1.DaemonSet {

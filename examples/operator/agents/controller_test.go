@@ -1,11 +1,13 @@
 package agents_test
 
 import (
+	"encoding/json"
 	"testing"
 	"time"
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/simulate"
+	"github.com/daemonplan/daemonplan/placement"
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -47,4 +49,36 @@ func TestRollout(t *testing.T) {
 	status.NumberAvailable--
 	agent.SetDaemonSetStatus(status)
 	require.True(t, meta.IsStatusConditionFalse(agent.Status.Conditions, "Ready"))
+}
+
+func TestComparisonTolerations(t *testing.T) {
+	spec := &corev1.PodSpec{Tolerations: []corev1.Toleration{{Key: "level", Operator: corev1.TolerationOpGt, Value: "1"}}}
+	node := &corev1.Node{Spec: corev1.NodeSpec{Taints: []corev1.Taint{{Key: "level", Value: "5", Effect: corev1.TaintEffectNoExecute}}}}
+	require.Equal(t, placement.Run, placement.NewMatcher(spec, agents.PlanOptions().Placement).Decide(node))
+}
+
+// TestReleased contains the keys, labels, annotations and reasons of stored objects. Never remove or change one.
+func TestReleased(t *testing.T) {
+	const requests = `[{"minCPU":"8","resources":{"cpu":"1"}}]`
+	const stored = `{
+		"metadata": {"name": "logs"},
+		"spec": {"image": "logs", "nodeSelector": {"a": "b"}, "updateStrategy": {"type": "OnDelete"}, "requests": ` + requests + `},
+		"status": {
+			"nodes": {"currentNumberScheduled": 0, "numberMisscheduled": 0, "desiredNumberScheduled": 1, "numberReady": 0},
+			"conditions": [{"type": "Ready", "status": "True", "reason": "Old", "message": "", "lastTransitionTime": null}]
+		}
+	}`
+	var agent agents.NodeAgent
+	require.NoError(t, json.Unmarshal([]byte(stored), &agent))
+	written, err := json.Marshal(&agent)
+	require.NoError(t, err)
+	require.JSONEq(t, stored, string(written))
+	template := agent.DaemonSet().Spec.Template
+	require.Equal(t, "logs", template.Labels["agents.example.com/name"])
+	require.Equal(t, requests, template.Annotations["agents.example.com/requests"])
+	for desired, reason := range []string{"Complete", "Progressing"} {
+		agent.Status.Nodes.DesiredNumberScheduled = int32(desired)
+		agent.SetDaemonSetStatus(agent.Status.Nodes)
+		require.Equal(t, reason, agent.Status.Conditions[0].Reason)
+	}
 }

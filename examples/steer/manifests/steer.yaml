@@ -83,6 +83,8 @@ spec:
         app.kubernetes.io/name: daemonplan-steer
     spec:
       serviceAccountName: daemonplan-steer
+      nodeSelector:
+        kubernetes.io/os: linux
       securityContext:
         runAsNonRoot: true
         runAsUser: 65532

@@ -3,14 +3,18 @@ package program_test
 import (
 	"context"
 	"fmt"
+	"io"
 	"net/http"
 	"net/http/httptest"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/daemonplan/daemonplan/clusterapi/clientgo"
+	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/placement"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -140,4 +144,37 @@ func TestPermissions(t *testing.T) {
 		"nodes: list,watch", "pods: list,watch,delete", "daemonsets,controllerrevisions: list,watch", "daemonsets/status: patch",
 		"events: create,patch", "leases: create", "leases: get,update",
 	}, granted)
+}
+
+func TestRunsOnLinux(t *testing.T) {
+	documents := strings.Split(string(manifests.Steer), "\n---\n")
+	var deployment appsv1.Deployment
+	_, _, err := scheme.Codecs.UniversalDeserializer().Decode([]byte(documents[len(documents)-1]), nil, &deployment)
+	require.NoError(t, err)
+	assert.Equal(t, "linux", deployment.Spec.Template.Spec.NodeSelector[corev1.LabelOSStable])
+}
+
+// TestComparisonTolerations plans with the options that the command line sets.
+func TestComparisonTolerations(t *testing.T) {
+	t.Setenv("KUBECONFIG", filepath.Join(t.TempDir(), "none"))
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path != "/version" {
+			stop() // the program is configured
+		}
+		fmt.Fprint(w, "{}")
+	}))
+	defer server.Close()
+	p := program.New()
+	require.Zero(t, p.Run(ctx, []string{"--server=" + server.URL, "--listen="}, io.Discard, io.Discard))
+
+	ds := newDaemonSet(map[string]string{policy.Annotation: ""})
+	ds.Spec.Template.Spec.Tolerations = []corev1.Toleration{{Key: "level", Operator: corev1.TolerationOpGt, Value: "1"}}
+	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "a"}}
+	node.Spec.Taints = []corev1.Taint{{Key: "level", Value: "5", Effect: corev1.TaintEffectNoExecute}}
+	plan, err := p.Plan(daemonset.Snapshot{Now: time.Now(), Objects: daemonset.Objects{DaemonSet: ds, Nodes: []*corev1.Node{node}}}, daemonset.Options{})
+	require.NoError(t, err)
+	require.Len(t, plan.Nodes, 1)
+	assert.Equal(t, placement.Run, plan.Nodes[0].Placement.Decision)
 }

@@ -17,3 +17,8 @@ func ShowProgress(w io.Writer, activity string, run func(err io.Writer, report f
 	run(p, func(s simulate.Progress) { p.simulated.Store(&s) })
 	p.clear()
 }
+
+// Outputs contains a value of the JSON output of each command.
+var Outputs = map[string]any{
+	"plan": planJSON{}, "explain": explainJSON{}, "status": statusJSON{}, "diff": diffJSON{}, "simulate": simulationJSON{},
+}

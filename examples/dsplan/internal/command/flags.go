@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/placement"
 	"github.com/daemonplan/daemonplan/rollout"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 	appsv1 "k8s.io/api/apps/v1"
@@ -131,7 +132,8 @@ func requireSingle(files ...string) error {
 }
 
 func (f *flags) options() daemonset.Options {
-	return daemonset.Options{Burst: f.burst, Policy: f.policy}
+	// The API server accepts the operators Gt and Lt only if the cluster has enabled them.
+	return daemonset.Options{Burst: f.burst, Policy: f.policy, Placement: placement.Options{ComparisonTolerations: true}}
 }
 
 func isDaemonSetName(text string) bool {
