@@ -32,6 +32,9 @@ func Describe(p Plan) string {
 	if p.Revision != (Revision{}) {
 		d.line("revision", p.Revision.Name, fmt.Sprintf("hash=%s number=%d", p.Revision.Hash, p.Revision.Number))
 	}
+	if len(p.EqualHashes) > 0 {
+		d.line("equal", p.EqualHashes...)
+	}
 	if p.Template != nil {
 		d.line("template", describeTemplate(p.Template)...)
 	}
