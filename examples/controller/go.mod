@@ -3,8 +3,8 @@ module github.com/daemonplan/daemonplan/examples/controller
 go 1.26.0
 
 require (
-	github.com/daemonplan/daemonplan v0.0.0
-	github.com/daemonplan/daemonplan/clusterapi/clientgo v0.0.0
+	github.com/daemonplan/daemonplan v0.0.0-20261221134721-d736b10b395a
+	github.com/daemonplan/daemonplan/clusterapi/clientgo v0.0.0-20261221134721-d736b10b395a
 	github.com/go-logr/logr v1.4.3
 	github.com/stretchr/testify v1.12.1
 	k8s.io/api v0.37.2
@@ -63,9 +63,4 @@ require (
 	sigs.k8s.io/randfill v1.0.0 // indirect
 	sigs.k8s.io/structured-merge-diff/v6 v6.4.2 // indirect
 	sigs.k8s.io/yaml v1.6.0 // indirect
-)
-
-replace (
-	github.com/daemonplan/daemonplan => ../..
-	github.com/daemonplan/daemonplan/clusterapi/clientgo => ../../clusterapi/clientgo
 )
