@@ -3,7 +3,7 @@ module github.com/daemonplan/daemonplan/examples/goldentest
 go 1.26.0
 
 require (
-	github.com/daemonplan/daemonplan v0.0.0-20261221134721-d736b10b395a
+	github.com/daemonplan/daemonplan v0.0.0-20261225005153-3ad42577c06b
 	k8s.io/api v0.37.2
 )
 
