@@ -43,6 +43,9 @@ type Reader interface {
 	// Options.Surge also read OtherPods, the complete specs of pods, and the allocatable resources and all conditions
 	// of nodes. Options.CustomizePod can read all fields of nodes, and Options.Policy all fields of nodes and pods.
 	//
+	// StoredTemplate should be set, and must then belong to the UID and generation of the returned DaemonSet. Without it, new
+	// pods can lack fields that are newer than k8s.io/api. [TemplateCache] supplies it, and Observe returns its errors.
+	//
 	// If the DaemonSet does not exist, Observe returns a NotFound error.
 	Observe(ctx context.Context, key types.NamespacedName) (daemonset.Objects, error)
 

@@ -29,11 +29,19 @@ func (d *Driver) daemonSetChanged(prev, cur *appsv1.DaemonSet) {
 	if s == nil {
 		return
 	}
+	if restored(prev, cur) {
+		d.daemonSetRestored(s)
+		return
+	}
 	s.update(func() {
 		resync := prev != nil && cur != nil && prev.ResourceVersion == cur.ResourceVersion
-		if cur == nil || cur.UID != s.uid || resync {
+		switch known := s.planner.DaemonSet(); {
+		case cur == nil || cur.UID != s.uid || resync:
 			s.loaded = false // a periodic resync repairs the effects of a lost event
-		} else if isNews(s, s.planner.DaemonSet(), prev, cur) {
+		case !isNews(s, known, prev, cur):
+		case !sameTemplate(known, cur):
+			s.loaded = false // only Observe supplies the stored template, so the planner keeps the checked generation until then
+		default:
 			s.planner.SetDaemonSet(cur)
 		}
 	})
@@ -48,8 +56,12 @@ func (d *Driver) podChanged(prev, cur *corev1.Pod) []types.NamespacedName {
 	if cur == nil && d.sharedPods != nil {
 		d.sharedPods.Deleted(object(daemonset.PodKind, key.Namespace, key.Name), prev.UID)
 	}
+	wentBack := restored(prev, cur)
 	for ds, s := range d.daemonSets {
 		if ds.Namespace == key.Namespace {
+			if wentBack {
+				s.objectRestored(object(daemonset.PodKind, key.Namespace, key.Name))
+			}
 			s.update(func() { s.podChanged(key, prev, cur) })
 		}
 		if cur == nil {
@@ -79,6 +91,9 @@ func (d *Driver) revisionChanged(prev, cur *appsv1.ControllerRevision) {
 		if ds.Namespace != key.Namespace {
 			continue
 		}
+		if restored(prev, cur) {
+			s.objectRestored(object(daemonset.RevisionKind, key.Namespace, key.Name))
+		}
 		if cur == nil {
 			s.objects.Deleted(object(daemonset.RevisionKind, key.Namespace, key.Name), prev.UID)
 		}
@@ -96,6 +111,11 @@ func (d *Driver) nodeChanged(prev, cur *corev1.Node) []types.NamespacedName {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	suspended := d.suspensions.NodeChanged(prev, cur)
+	if restored(prev, cur) { // even if nothing else changed, or the following events would look old
+		for _, s := range d.daemonSets {
+			s.reload()
+		}
+	}
 	readsAllFields := d.cfg.Options.CustomizePod != nil || d.cfg.Options.Policy != nil
 	if cur != nil && !readsAllFields && !events.AffectsPlacement(prev, cur) {
 		return suspended

@@ -95,7 +95,7 @@ func (d *Driver) observeAndApply(
 }
 
 // Observation refers to the objects that the Driver has loaded for a DaemonSet. With Config.Incremental, later events
-// update these objects until Plan or Snapshot is called.
+// update these objects until Plan or Snapshot is called. A new generation of the DaemonSet needs a new Observation.
 type Observation struct {
 	driver    *Driver
 	key       types.NamespacedName

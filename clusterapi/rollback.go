@@ -3,8 +3,11 @@ package clusterapi
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 
 	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/daemonplan/daemonplan/daemonset"
 )
@@ -25,6 +28,7 @@ func (a *applier) applyRollback(ctx context.Context) {
 			return a.cfg.API.PatchDaemonSet(ctx, a.plan.DaemonSetRef, patch)
 		})
 		if err != nil {
+			a.recordFailedRollback(ctx, err)
 			return err
 		}
 		a.expectUpdate(daemonset.DaemonSetKind, stored)
@@ -32,6 +36,15 @@ func (a *applier) applyRollback(ctx context.Context) {
 		return nil
 	})
 	a.stop = stop // no other write depends on the rollback
+}
+
+// recordFailedRollback publishes why a rollback failed. A conflict needs no event, because the next sync decides again.
+func (a *applier) recordFailedRollback(ctx context.Context, err error) {
+	if apierrors.IsConflict(err) || apierrors.IsNotFound(err) {
+		return
+	}
+	note := fmt.Sprintf("Cannot roll back to revision %s: %v", a.plan.Rollback.Revision.Name, err)
+	a.cfg.API.RecordEvent(ctx, a.plan.DaemonSetRef, daemonset.Event{Type: corev1.EventTypeWarning, Reason: "FailedRollback", Note: truncate(note)})
 }
 
 // rollbackPatch returns the patch that kubectl rollout undo sends: the data of the revision. The resource version prevents

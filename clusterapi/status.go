@@ -49,7 +49,8 @@ func (a *applier) withStatus(ds *appsv1.DaemonSet) *appsv1.DaemonSet {
 	status.NumberAvailable = planned.NumberAvailable
 	status.NumberUnavailable = planned.NumberUnavailable
 	status.UpdatedNumberScheduled = planned.UpdatedNumberScheduled
-	if a.stop == nil { // otherwise the sync did not act on this generation
+	// Otherwise the sync did not act on this generation, or a restore of etcd has undone the generation.
+	if a.stop == nil && ds.Generation >= a.daemonSet.Generation {
 		status.ObservedGeneration = max(status.ObservedGeneration, planned.ObservedGeneration)
 	}
 	return ds

@@ -25,6 +25,8 @@ type Caches struct {
 
 	daemonSets, pods, nodes, revisions cache.SharedIndexInformer
 
+	templates clusterapi.TemplateCache
+
 	mu     sync.Mutex
 	errors map[string]error // the last error of each informer, by resource
 }
@@ -50,22 +52,35 @@ func NewCaches(factory informers.SharedInformerFactory) (*Caches, error) {
 	return c, nil
 }
 
-// Observe implements clusterapi.Reader.
+// Observe returns the cached objects. [API.Observe] adds Objects.StoredTemplate.
 func (c *Caches) Observe(ctx context.Context, key types.NamespacedName) (daemonset.Objects, error) {
-	if err := ctx.Err(); err != nil {
-		return daemonset.Objects{}, err
-	}
-	object, exists, err := c.daemonSets.GetIndexer().GetByKey(key.String())
+	ds, err := c.daemonSet(ctx, key)
 	if err != nil {
 		return daemonset.Objects{}, err
 	}
-	if !exists {
-		return daemonset.Objects{}, apierrors.NewNotFound(appsv1.Resource("daemonsets"), key.Name)
+	return c.objectsOf(ds)
+}
+
+func (c *Caches) daemonSet(ctx context.Context, key types.NamespacedName) (*appsv1.DaemonSet, error) {
+	if err := ctx.Err(); err != nil {
+		return nil, err
 	}
-	pods, podErr := c.pods.GetIndexer().ByIndex(cache.NamespaceIndex, key.Namespace)
-	revisions, revisionErr := c.revisions.GetIndexer().ByIndex(cache.NamespaceIndex, key.Namespace)
+	object, exists, err := c.daemonSets.GetIndexer().GetByKey(key.String())
+	if err != nil {
+		return nil, err
+	}
+	if !exists {
+		c.templates.Forget(key)
+		return nil, apierrors.NewNotFound(appsv1.Resource("daemonsets"), key.Name)
+	}
+	return object.(*appsv1.DaemonSet), nil
+}
+
+func (c *Caches) objectsOf(ds *appsv1.DaemonSet) (daemonset.Objects, error) {
+	pods, podErr := c.pods.GetIndexer().ByIndex(cache.NamespaceIndex, ds.Namespace)
+	revisions, revisionErr := c.revisions.GetIndexer().ByIndex(cache.NamespaceIndex, ds.Namespace)
 	objects := daemonset.Objects{
-		DaemonSet: object.(*appsv1.DaemonSet),
+		DaemonSet: ds,
 		Nodes:     typed[corev1.Node](c.nodes.GetIndexer().List()),
 		Pods:      typed[corev1.Pod](pods),
 		Revisions: typed[appsv1.ControllerRevision](revisions),
@@ -103,7 +118,12 @@ func (c *Caches) Handle(m *clusterapi.EventMapper, r *clusterapi.Runner) (Handle
 		return err
 	}
 	return added, errors.Join(
-		add(c.daemonSets, handler(m.DaemonSet, r)),
+		add(c.daemonSets, handler(func(prev, cur *appsv1.DaemonSet) []types.NamespacedName {
+			if cur == nil { // no sync follows if the DaemonSet is not selected
+				c.templates.Forget(types.NamespacedName{Namespace: prev.Namespace, Name: prev.Name})
+			}
+			return m.DaemonSet(prev, cur)
+		}, r)),
 		add(c.pods, handler(m.Pod, r)),
 		add(c.revisions, handler(m.Revision, r)),
 		add(c.nodes, handler(m.Node, r)),

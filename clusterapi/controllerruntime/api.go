@@ -2,12 +2,15 @@ package controllerruntime
 
 import (
 	"context"
+	"crypto/sha256"
+	"encoding/hex"
 	"errors"
 
 	"github.com/daemonplan/daemonplan/clusterapi"
 	"github.com/daemonplan/daemonplan/daemonset"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/events"
@@ -23,11 +26,14 @@ type API struct {
 	// AllPods makes Observe return the pods of all namespaces. Options.Scheduling and Options.Surge need them.
 	AllPods  bool
 	Recorder events.EventRecorder // nil drops all events
+
+	templates clusterapi.TemplateCache
 }
 
 var _ clusterapi.ClusterAPI = (*API)(nil)
 
-// Observe implements clusterapi.Reader.
+// Observe implements clusterapi.Reader. For Objects.StoredTemplate, it reads each generation of a DaemonSet once from Live,
+// as an unstructured object.
 func (a *API) Observe(ctx context.Context, key types.NamespacedName) (daemonset.Objects, error) {
 	if err := ctx.Err(); err != nil { // a cache does not check it
 		return daemonset.Objects{}, err
@@ -38,7 +44,15 @@ func (a *API) Observe(ctx context.Context, key types.NamespacedName) (daemonset.
 		revisions appsv1.ControllerRevisionList
 	)
 	const shared = client.UnsafeDisableDeepCopy // the Driver does not modify the objects
-	ds, err := a.get(ctx, a.Client, key, shared)
+	object, err := a.get(ctx, a.Client, key, shared)
+	if apierrors.IsNotFound(err) {
+		a.templates.Forget(key)
+	}
+	if err != nil {
+		return daemonset.Objects{}, err
+	}
+	ds := as[appsv1.DaemonSet](object)
+	template, err := a.storedTemplate(ctx, ds)
 	if err != nil {
 		return daemonset.Objects{}, err
 	}
@@ -51,7 +65,7 @@ func (a *API) Observe(ctx context.Context, key types.NamespacedName) (daemonset.
 		err = errors.Join(err, a.Client.List(ctx, &all, shared))
 	}
 	return daemonset.Objects{
-		DaemonSet: as[appsv1.DaemonSet](ds), Nodes: pointers(nodes.Items), Pods: pointers(pods.Items),
+		DaemonSet: ds, StoredTemplate: template, Nodes: pointers(nodes.Items), Pods: pointers(pods.Items),
 		Revisions: pointers(revisions.Items), OtherPods: pointers(all.Items),
 	}, err
 }
@@ -153,7 +167,10 @@ func (a *API) RecordEvent(_ context.Context, about daemonset.Ref, event daemonse
 	object.SetNamespace(about.Namespace)
 	object.SetName(about.Name)
 	object.SetUID(about.UID)
-	a.Recorder.Eventf(object, nil, event.Type, event.Reason, "Reconcile", "%s", event.Note)
+	// The recorder counts events that differ only in their notes as repetitions of the first one. It does compare related objects.
+	sum := sha256.Sum256([]byte(event.Note))
+	related := &corev1.ObjectReference{Kind: "Note", Name: hex.EncodeToString(sum[:8])}
+	a.Recorder.Eventf(object, related, event.Type, event.Reason, "Reconcile", "%s", event.Note)
 }
 
 // result returns the object after the call, or nil if the call failed.

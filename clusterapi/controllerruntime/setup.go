@@ -86,7 +86,7 @@ func SetupWithManager(mgr manager.Manager, options Options) (*clusterapi.Driver,
 	err = builder.ControllerManagedBy(mgr).
 		Named(options.Name).
 		WithOptions(options.Controller).
-		Watches(api.newObject(), eventHandler(mapper.DaemonSet)).
+		Watches(api.newObject(), eventHandler(api.daemonSetChanged(mapper))).
 		Watches(&corev1.Pod{}, eventHandler(mapper.Pod)).
 		Watches(&appsv1.ControllerRevision{}, eventHandler(mapper.Revision)).
 		Watches(&corev1.Node{}, eventHandler(mapper.Node)).
@@ -95,6 +95,16 @@ func SetupWithManager(mgr manager.Manager, options Options) (*clusterapi.Driver,
 		return nil, fmt.Errorf("controllerruntime: %w", err)
 	}
 	return driver, nil
+}
+
+// daemonSetChanged also forgets the template of a deleted DaemonSet, because no sync follows if it is not selected.
+func (a *API) daemonSetChanged(mapper *clusterapi.EventMapper) func(prev, cur *appsv1.DaemonSet) []types.NamespacedName {
+	return func(prev, cur *appsv1.DaemonSet) []types.NamespacedName {
+		if cur == nil {
+			a.templates.Forget(client.ObjectKeyFromObject(prev))
+		}
+		return mapper.DaemonSet(prev, cur)
+	}
 }
 
 // reconciler returns a Reconciler that runs one sync for each request.
