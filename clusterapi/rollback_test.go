@@ -59,6 +59,21 @@ func TestRollback(t *testing.T) {
 	require.Equal(t, 2, w.count(clusterapi.RollBack, clusterapi.Done), "another update can be rolled back, too")
 }
 
+func TestRefusedRollback(t *testing.T) {
+	w := newRollbackCluster(t)
+	w.client.Inject(fake.Fault{Call: fake.PatchDaemonSet, Err: errWebhook})
+	w.update("bad")
+	w.run(5 * time.Minute)
+	require.Equal(t, 1, w.eventCount("FailedRollback"))
+	for _, e := range w.cluster.Recorded() {
+		if e.Event.Reason == "FailedRollback" {
+			require.Equal(t, corev1.EventTypeWarning, e.Event.Type)
+			require.Contains(t, e.Event.Note, errWebhook.Error())
+		}
+	}
+	w.requireVersion("v1", 4)
+}
+
 // TestRollbackAfterTwoFailures checks an update that fails before the update to its fix, which fails too.
 func TestRollbackAfterTwoFailures(t *testing.T) {
 	w := newRollbackCluster(t)
@@ -121,6 +136,7 @@ func TestRollbackWithStaleCache(t *testing.T) {
 	require.Error(t, err)
 	require.Equal(t, []clusterapi.Outcome{clusterapi.Failed}, outcomes(result, clusterapi.RollBack))
 	require.Zero(t, w.eventCount(daemonset.EventRolledBack))
+	require.Zero(t, w.eventCount("FailedRollback"))
 	w.run(5 * time.Minute)
 	w.requireVersion("v3", 4)
 }

@@ -178,6 +178,40 @@ func TestController(t *testing.T) {
 	}
 }
 
+func TestScenarios(t *testing.T) {
+	apiserver.Scenarios(t, func(t *testing.T, s *apiserver.Server) func() {
+		t.Helper()
+		_, stop := start(t, clientgo.Config{Client: newClient(t, s), Driver: clusterapi.Config{Now: s.Now}})
+		return func() { require.NoError(t, stop()) }
+	})
+}
+
+// TestTemplateIsReadOnceAsJSON uses a client that prefers Protobuf.
+func TestTemplateIsReadOnceAsJSON(t *testing.T) {
+	server, accepted := newServer(t), make(chan string, 10)
+	server.Refuse(func(r *http.Request) error {
+		if r.URL.Path == "/apis/apps/v1/namespaces/ops/daemonsets/agent" {
+			accepted <- r.Header.Get("Accept")
+		}
+		return nil
+	})
+	client, err := kubernetes.NewForConfig(&rest.Config{Host: server.URL, ContentConfig: rest.ContentConfig{ContentType: runtime.ContentTypeProtobuf}})
+	require.NoError(t, err)
+	factory := informers.NewSharedInformerFactory(client, 0)
+	caches, err := clientgo.NewCaches(factory)
+	require.NoError(t, err)
+	factory.Start(t.Context().Done())
+	require.Eventually(t, func() bool { return caches.CheckSynced() == nil }, timeout, tick)
+	wrapper := struct{ clusterapi.ClusterAPI }{&clientgo.API{Caches: caches, Client: client}}
+	for range 3 {
+		objects, err := wrapper.Observe(t.Context(), agent)
+		require.NoError(t, err)
+		require.Contains(t, string(objects.StoredTemplate), `"creationTimestamp":null`)
+	}
+	require.Len(t, accepted, 1)
+	require.Equal(t, runtime.ContentTypeJSON, <-accepted)
+}
+
 // TestCustomizePod checks that Options.CustomizePod gets complete nodes, although the caches trim other objects.
 func TestCustomizePod(t *testing.T) {
 	server := newServer(t, "a")

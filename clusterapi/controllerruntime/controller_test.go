@@ -161,7 +161,7 @@ func testManager(t *testing.T, s *apiserver.Server, owner controllerruntime.Owne
 		_, err := fake.Create(s.Cluster, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name}})
 		require.NoError(t, err)
 	}
-	skip, labels := true, map[string]string{"app": "agent"} // several controllers of the process have the same name
+	labels := map[string]string{"app": "agent"}
 	ds, err := fake.Create(s.Cluster, &appsv1.DaemonSet{
 		ObjectMeta: metav1.ObjectMeta{Namespace: "ops", Name: "agent"},
 		Spec: appsv1.DaemonSetSpec{
@@ -174,19 +174,7 @@ func testManager(t *testing.T, s *apiserver.Server, owner controllerruntime.Owne
 	})
 	require.NoError(t, err)
 
-	mgr, err := manager.New(configFor(s), manager.Options{
-		Scheme:         schemeWithAgent(t),
-		MapperProvider: func(*rest.Config, *http.Client) (meta.RESTMapper, error) { return mapper(), nil },
-		Metrics:        server.Options{BindAddress: "0"},
-		Controller:     config.Controller{SkipNameValidation: &skip},
-	})
-	require.NoError(t, err)
-	_, err = controllerruntime.SetupWithManager(mgr, controllerruntime.Options{Owner: owner, Driver: clusterapi.Config{Now: s.Now}})
-	require.NoError(t, err)
-	ctx, stop := context.WithCancel(t.Context())
-	ended := make(chan error, 1)
-	go func() { ended <- mgr.Start(ctx) }()
-
+	stop := startManager(t, s, owner)
 	key := types.NamespacedName{Namespace: ds.Namespace, Name: ds.Name}
 	for _, version := range []string{"v1", "v2"} {
 		ds, err = fake.Edit(s.Cluster, key, func(ds *appsv1.DaemonSet) {
@@ -201,8 +189,44 @@ func testManager(t *testing.T, s *apiserver.Server, owner controllerruntime.Owne
 		}, timeout, tick)
 	}
 	stop()
-	require.NoError(t, <-ended)
 	require.NotEmpty(t, s.RecordedEvents())
+}
+
+func startManager(t *testing.T, s *apiserver.Server, owner controllerruntime.Owner) func() {
+	t.Helper()
+	skip := true // several controllers of the process have the same name
+	mgr, err := manager.New(configFor(s), manager.Options{
+		Scheme:         schemeWithAgent(t),
+		MapperProvider: func(*rest.Config, *http.Client) (meta.RESTMapper, error) { return mapper(), nil },
+		Metrics:        server.Options{BindAddress: "0"},
+		Controller:     config.Controller{SkipNameValidation: &skip},
+	})
+	require.NoError(t, err)
+	_, err = controllerruntime.SetupWithManager(mgr, controllerruntime.Options{Owner: owner, Driver: clusterapi.Config{Now: s.Now}})
+	require.NoError(t, err)
+	ctx, stop := context.WithCancel(t.Context())
+	ended := make(chan error, 1)
+	go func() { ended <- mgr.Start(ctx) }()
+
+	return func() {
+		stop()
+		require.NoError(t, <-ended)
+	}
+}
+
+func TestScenarios(t *testing.T) {
+	for name, owner := range map[string]controllerruntime.Owner{"DaemonSet": nil, "custom resource": &agent{}} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			apiserver.Scenarios(t, func(t *testing.T, s *apiserver.Server) func() {
+				t.Helper()
+				if owner != nil {
+					s.SetOwner(apiserver.CustomResource)
+				}
+				return startManager(t, s, owner)
+			})
+		})
+	}
 }
 
 func TestOptionErrors(t *testing.T) {

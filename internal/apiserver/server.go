@@ -8,6 +8,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -41,13 +42,14 @@ type Server struct {
 	stalled  chan struct{} // closed when the server answers again; nil if it answers
 	refuse   func(r *http.Request) error
 	recorded []fake.RecordedEvent
+	pages    map[string]any // the rest of a list, by continue token
 }
 
 // New starts a server for an empty cluster. The server stops when the test ends.
 func New(tb testing.TB) *Server {
 	tb.Helper()
 	cluster := fake.New(1)
-	s := &Server{Cluster: cluster, client: cluster.NewClient(), visible: -1}
+	s := &Server{Cluster: cluster, client: cluster.NewClient(), visible: -1, pages: map[string]any{}}
 	mux := http.NewServeMux()
 	serve[*corev1.Node](s, mux, "/api/v1", "Node")
 	serve[*corev1.Pod](s, mux, "/api/v1", "Pod")
@@ -139,7 +141,11 @@ func serve[T fake.Object](s *Server, mux *http.ServeMux, group, kind string) {
 		}
 	}
 	handle("GET "+path+"/{name}", func(_ *http.Request, key types.NamespacedName) (runtime.Object, error) {
-		return fake.Get[T](s.Cluster, key)
+		object, err := fake.Get[T](s.Cluster, key)
+		if err != nil {
+			return nil, err
+		}
+		return asOtherVersion(object)
 	})
 	handle("POST "+path, write(fake.Create[T]))
 	handle("PUT "+path+"/{name}", write(fake.Update[T]))
@@ -277,6 +283,9 @@ func respond(w http.ResponseWriter, object any, err error) {
 			status = known.Status()
 		}
 		status.TypeMeta = metav1.TypeMeta{APIVersion: "v1", Kind: "Status"}
+		if seconds, ok := apierrors.SuggestsClientDelay(err); ok {
+			w.Header().Set("Retry-After", strconv.Itoa(seconds))
+		}
 		code, object = int(status.Code), status
 	}
 	w.Header().Set("Content-Type", runtime.ContentTypeJSON)

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
@@ -78,12 +77,8 @@ func list[T fake.Object](s *Server, w http.ResponseWriter, r *http.Request, kind
 	case r.URL.Query().Get("watch") != "":
 		stream[T](s, w, r, kind)
 	default:
-		version := s.Version() // before the list, so that a watch misses no change
-		items := fake.List[T](s.Cluster, r.PathValue("namespace"))
-		respond(w, map[string]any{
-			"kind": kind + "List", "apiVersion": groupVersion(kind).String(),
-			"metadata": metav1.ListMeta{ResourceVersion: version}, "items": items,
-		}, nil)
+		p, err := nextPage[T](s, r, kind)
+		respond(w, p, err)
 	}
 }
 
