@@ -24,6 +24,7 @@ type daemonSet struct {
 	kind               schema.GroupVersionKind // of the owner of the pods; not DaemonSet for a custom resource
 	selector           labels.Selector
 	version            rollout.EmulatedVersion
+	steered            bool // see Options.Steer
 	onDelete           bool
 	surge              bool // two pods can run on a node during an update
 	minReady           time.Duration
@@ -46,7 +47,7 @@ func parseDaemonSet(obj *appsv1.DaemonSet, o Options) (daemonSet, error) {
 	if err != nil {
 		return daemonSet{}, &InvalidError{Field: "daemonSet.spec.selector", Err: err}
 	}
-	ds := daemonSet{obj: obj, ref: refTo(&obj.ObjectMeta), kind: o.ownerKind(), selector: selector, version: o.EmulatedVersion}
+	ds := daemonSet{obj: obj, ref: refTo(&obj.ObjectMeta), kind: o.ownerKind(), selector: selector, version: o.EmulatedVersion, steered: o.Steer}
 	if ds.skipReason() == "" {
 		err = ds.parseSpec(&obj.Spec)
 	}

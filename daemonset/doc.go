@@ -25,8 +25,8 @@
 //     has only an outdated pod.
 //  3. Missing optional fields have the defaults of the API. A missing selector is an error, because it
 //     would release every pod.
-//  4. Templates are compared by value. A different order of keys or an old null creates no revision and
-//     replaces no pods. If several revisions are equal in this way, the pods of all of them count as updated.
+//  4. Templates are compared by value. A different order of keys or an old null replaces no pods.
+//     If several revisions are equal in this way, the pods of all of them count as updated.
 //  5. The hash of a template is that of the template as an API server returns it. A DaemonSet that was
 //     built in code therefore has the same hash as in a cluster. As in Kubernetes, the hash also depends
 //     on the version of k8s.io/api that a program is built with.

@@ -174,14 +174,18 @@ func hashTemplate(patch []byte, collisions *int32) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	return hashText(dump.ForHash(*template), collisions), nil // deprecated in v0.37, but its replacement would be a fifth direct dependency
+}
+
+func hashText(text string, collisions *int32) string {
 	sum := fnv.New32a()
-	fmt.Fprint(sum, dump.ForHash(*template)) // deprecated in v0.37, but its replacement would be a fifth direct dependency
+	fmt.Fprint(sum, text)
 	if collisions != nil {
 		var salt [8]byte
 		binary.LittleEndian.PutUint32(salt[:], uint32(*collisions))
 		sum.Write(salt[:])
 	}
-	return rand.SafeEncodeString(strconv.FormatUint(uint64(sum.Sum32()), 10)), nil
+	return rand.SafeEncodeString(strconv.FormatUint(uint64(sum.Sum32()), 10))
 }
 
 // hashOf returns the revision hash in the labels of an object.

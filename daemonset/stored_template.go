@@ -31,7 +31,7 @@ func (ds *daemonSet) matcherFor(stored json.RawMessage, newest *appsv1.Controlle
 	return m, nil
 }
 
-// useStored takes the unknown fields and the bytes from the stored template. The bytes stay if the caller has changed the
+// useStored takes the unknown fields and the bytes from the stored template. It ignores the bytes if the caller has changed the
 // template of the DaemonSet.
 func (m *templateMatcher) useStored(stored json.RawMessage) error {
 	patch, err := patchOf(stored)
@@ -57,6 +57,13 @@ func (m *templateMatcher) useUnknownFieldsOf(patch []byte) {
 	if err == nil && len(decoded.unknown) > 0 && equality.Semantic.DeepEqual(m.template, &decoded.known) {
 		m.patch, m.unknown = patch, decoded.unknown
 	}
+}
+
+// UnknownFields returns the paths of the fields in a value of Objects.StoredTemplate that the Go types lack.
+func UnknownFields(storedTemplate json.RawMessage) ([]string, error) {
+	m := templateMatcher{template: &corev1.PodTemplateSpec{}}
+	err := m.useStored(storedTemplate)
+	return m.unknown, err
 }
 
 // partialTemplate is a template of which the Go type can lack fields.
@@ -115,8 +122,8 @@ func (c *cluster) planUnknownFields(plan *Plan) {
 	})
 }
 
-// needsUnknownFields reports whether the sync has work to do for which the Go value of the template is not enough.
-func (c *cluster) needsUnknownFields() bool {
+// blockedByUnknownFields reports whether the sync has work to do for which the Go value of the template is not enough.
+func (c *cluster) blockedByUnknownFields() bool {
 	hasWork := c.history.kept == nil || c.totals.changes > 0 || c.outdated > 0 && !c.ds.onDelete
 	return hasWork && len(c.history.unknownFields) > 0 && !c.options.Steer
 }

@@ -45,7 +45,6 @@ func TestUnknownTemplateFields(t *testing.T) {
 			plan, err := daemonset.Compute(s, daemonset.Options{})
 			require.NoError(t, err)
 			require.Empty(t, plan.Deletes)
-			require.Empty(t, plan.Revisions)
 			if tt.want == "" {
 				require.Len(t, plan.Creates, 1)
 				require.Empty(t, plan.Warnings)
@@ -53,6 +52,7 @@ func TestUnknownTemplateFields(t *testing.T) {
 			}
 			require.Equal(t, daemonset.UnknownTemplateFields, plan.Reason)
 			require.Empty(t, plan.Creates)
+			require.Empty(t, plan.Revisions)
 			require.Equal(t, tt.want, plan.Warnings[0].Detail)
 			require.Contains(t, plan.Events[0].Note, tt.want)
 		})
@@ -104,4 +104,23 @@ func TestRelabelForHandBack(t *testing.T) {
 	plan, err := daemonset.Compute(s, daemonset.Options{})
 	require.NoError(t, err)
 	require.Equal(t, []daemonset.Relabel{{Pod: daemonset.Ref{Namespace: "demo", Name: "agent-a", UID: "pod-agent-a"}, Hash: "v134"}}, plan.Relabels)
+}
+
+// After an upgrade, kube-controller-manager would recognize none of the revisions.
+func TestRevisionIsWrittenAgainAfterUpgrade(t *testing.T) {
+	ds := plantest.DaemonSet("demo/agent")
+	s := plantest.Snapshot(ds, ds, plantest.Node("a"), plantest.Pod(ds, "a"))
+	old := s.Objects.Revisions[0]
+	want := old.Data.Raw
+	old.Data.Raw = insertAfter(t, want, metadataKey, oldNull)
+	s.Objects.StoredTemplate = storedTemplate(t, ds)
+	plan, err := daemonset.Compute(s, daemonset.Options{})
+	require.NoError(t, err)
+	require.Empty(t, plan.Deletes)
+	require.Equal(t, want, plan.Revisions[0].Revision.Data.Raw)
+
+	s.Objects.Revisions = append(s.Objects.Revisions, plan.Revisions[0].Revision)
+	plan, err = daemonset.Compute(s, daemonset.Options{})
+	require.NoError(t, err)
+	require.True(t, plan.Empty(), daemonset.Describe(plan))
 }

@@ -7,7 +7,6 @@ import (
 	"maps"
 	"reflect"
 	"strings"
-	"time"
 
 	"github.com/daemonplan/daemonplan/clusterapi"
 	"github.com/daemonplan/daemonplan/daemonset"
@@ -38,21 +37,18 @@ func (a *API) storedTemplate(ctx context.Context, ds *appsv1.DaemonSet) (json.Ra
 			if err != nil {
 				return read, err
 			}
+			unknown, err := daemonset.UnknownFields(raw)
+			if err != nil {
+				return read, err
+			}
 			// Owner.DaemonSet can change the template, so the JSON of a custom resource must never become a revision.
-			if a.Owner == nil || hasUnknownFields(ds, raw) {
+			if a.Owner == nil || len(unknown) > 0 {
 				read.Template = raw
 				break
 			}
 		}
 		return read, nil
 	})
-}
-
-// hasUnknownFields reports whether plans refuse this stored template.
-func hasUnknownFields(ds *appsv1.DaemonSet, template json.RawMessage) bool {
-	objects := daemonset.Objects{DaemonSet: ds, StoredTemplate: template}
-	plan, err := daemonset.Compute(daemonset.Snapshot{Objects: objects, Now: time.Unix(1, 0)}, daemonset.Options{})
-	return err == nil && plan.Reason == daemonset.UnknownTemplateFields
 }
 
 // templatesIn returns the parts of a JSON value that the Go type declares as a PodTemplateSpec or PodSpec, each as a template.

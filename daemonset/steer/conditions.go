@@ -50,7 +50,8 @@ func HandBack(ds *appsv1.DaemonSet, now time.Time) Decision {
 }
 
 // report adds the conditions and an event if the phase or its message has changed.
-func (d *Decision) report(ds *appsv1.DaemonSet, program string, now time.Time) {
+func (d *Decision) report(o daemonset.Objects, program string, now time.Time) {
+	ds := o.DaemonSet
 	if d.Phase == OtherProgram && (ds.Annotations[ProgramAnnotation] != "" || conditionOf(ds, Stalled).Reason == string(OtherProgram)) {
 		return // the selected program reports its phase, or one of the two programs has reported the problem already
 	}
@@ -61,7 +62,7 @@ func (d *Decision) report(ds *appsv1.DaemonSet, program string, now time.Time) {
 	if limit := since.Add(observeLimit); d.Phase == SpecNotObserved && now.Before(limit) {
 		stalled, d.Plan.NextChange = false, limit
 	}
-	text := d.message(ds, program)
+	text := d.message(o, program)
 	conditions := d.conditions(ds, stalled, text, program, since)
 	isNew := func(c appsv1.DaemonSetCondition) bool {
 		return !equality.Semantic.DeepEqual(c, conditionOf(ds, c.Type))

@@ -68,7 +68,7 @@ func Next(s daemonset.Snapshot, o Options) (Decision, error) {
 			d.Phase = AwaitingApproval
 		}
 	}
-	d.report(ds, o.Program, s.Now)
+	d.report(s.Objects, o.Program, s.Now)
 	return d, nil
 }
 

@@ -52,3 +52,8 @@ func TestEqualRevisions(t *testing.T) {
 		require.Equal(t, "b", deletes, "%s was the last complete revision", hash)
 	}
 }
+
+func TestUndoSkipsEqualRevision(t *testing.T) {
+	d, _ := next(t, withNewerRevision("Noo", `"creationTimestamp":null`), "steer")
+	require.Contains(t, d.Plan.Events[0].Note, "daemonset/agent --to-revision=1")
+}

@@ -20,7 +20,7 @@ func (m *Matcher) checkConditions(node *corev1.Node) []placement.Finding {
 	}
 	// The kubelet of Kubernetes v1.37.2 admits critical pods under any pressure.
 	if !m.critical || m.options.NodeConditions {
-		if m.needsMemory {
+		if m.stoppedByMemoryPressure {
 			check(corev1.NodeMemoryPressure, placement.NodeMemoryPressure)
 		}
 		check(corev1.NodeDiskPressure, placement.NodeDiskPressure)

@@ -64,19 +64,19 @@ type Options struct {
 // Matcher evaluates nodes for one pod template. It is safe for concurrent use. It keeps references
 // to the template and the options, which the caller must not modify.
 type Matcher struct {
-	options       Options
-	placement     *placement.Matcher
-	requests      []amount // none for critical pods
-	critical      bool
-	needsMemory   bool // memory pressure prevents the pod
-	hostNetwork   bool
-	ports         []hostPort
-	disks         []disk
-	claimed       []claimedVolume
-	attached      map[diskKind]sets.Set[string]       // what attachedVolumes returns for disks
-	attachedKinds []diskKind                          // the keys of attached, sorted
-	volumes       map[string]*corev1.PersistentVolume // by namespace and name of the claim
-	csiNodes      map[string]*storagev1.CSINode       // by name
+	options                 Options
+	placement               *placement.Matcher
+	requests                []amount // none for critical pods
+	critical                bool
+	stoppedByMemoryPressure bool // memory pressure prevents the pod
+	hostNetwork             bool
+	ports                   []hostPort
+	disks                   []disk
+	claimed                 []claimedVolume
+	attached                map[diskKind]sets.Set[string]       // what attachedVolumes returns for disks
+	attachedKinds           []diskKind                          // the keys of attached, sorted
+	volumes                 map[string]*corev1.PersistentVolume // by namespace and name of the claim
+	csiNodes                map[string]*storagev1.CSINode       // by name
 }
 
 // NewMatcher returns a Matcher for pods with this spec. A nil spec means an empty one. It fills in
@@ -90,15 +90,15 @@ func NewMatcher(spec *corev1.PodSpec, options Options) *Matcher {
 		spec = &corev1.PodSpec{}
 	}
 	m := &Matcher{
-		options:     options,
-		placement:   placement.NewMatcher(spec, options.Placement),
-		critical:    isCritical(spec),
-		needsMemory: isBestEffort(spec) && (options.NodeConditions || !toleratesMemoryPressure(spec, options.Placement)),
-		hostNetwork: spec.HostNetwork,
-		ports:       hostPorts(spec),
-		disks:       disksOf(spec.Volumes, options.Namespace, ""),
-		volumes:     volumesByClaim(options.PersistentVolumes),
-		csiNodes:    map[string]*storagev1.CSINode{},
+		options:                 options,
+		placement:               placement.NewMatcher(spec, options.Placement),
+		critical:                isCritical(spec),
+		stoppedByMemoryPressure: isBestEffort(spec) && (options.NodeConditions || !toleratesMemoryPressure(spec, options.Placement)),
+		hostNetwork:             spec.HostNetwork,
+		ports:                   hostPorts(spec),
+		disks:                   disksOf(spec.Volumes, options.Namespace, ""),
+		volumes:                 volumesByClaim(options.PersistentVolumes),
+		csiNodes:                map[string]*storagev1.CSINode{},
 	}
 	if !m.critical {
 		m.requests = amountsOf(Requests(spec))
