@@ -6,6 +6,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/clusterapi"
 	"github.com/daemonplan/daemonplan/daemonset"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
@@ -45,18 +46,33 @@ func (a *API) restClient() rest.Interface {
 	return client
 }
 
-// readTemplate requests JSON even if the client prefers Protobuf, in which unknown fields have no names.
+// storedDaemonSet is the part of a DaemonSet that readTemplate needs.
+type storedDaemonSet struct {
+	Metadata metav1.ObjectMeta
+	Spec     struct{ Template json.RawMessage }
+}
+
+// readTemplate reads the DaemonSet from the API server. If the role allows no get, it uses a list, which every informer needs.
 func readTemplate(ctx context.Context, client rest.Interface, key types.NamespacedName) (clusterapi.TemplateRead, error) {
-	result := client.Get().Namespace(key.Namespace).Resource("daemonsets").Name(key.Name).
-		SetHeader("Accept", runtime.ContentTypeJSON).Do(ctx)
+	daemonSets := func() *rest.Request { return client.Get().Namespace(key.Namespace).Resource("daemonsets") }
+	var stored storedDaemonSet
+	err := readJSON(ctx, daemonSets().Name(key.Name), &stored)
+	if apierrors.IsForbidden(err) {
+		var list struct{ Items []storedDaemonSet }
+		err = readJSON(ctx, daemonSets().Param("fieldSelector", "metadata.name="+key.Name), &list)
+		if len(list.Items) > 0 { // otherwise the empty UID shows that the cache is stale
+			stored = list.Items[0]
+		}
+	}
+	return clusterapi.TemplateRead{Object: &stored.Metadata, Template: stored.Spec.Template}, err
+}
+
+// readJSON requests JSON even if the client prefers Protobuf, in which unknown fields have no names.
+func readJSON(ctx context.Context, request *rest.Request, into any) error {
+	result := request.SetHeader("Accept", runtime.ContentTypeJSON).Do(ctx)
 	body, err := result.Raw()
 	if err != nil {
-		return clusterapi.TemplateRead{}, result.Error() // contains the message of the API server
+		return result.Error() // contains the message of the API server
 	}
-	var stored struct {
-		Metadata metav1.ObjectMeta
-		Spec     struct{ Template json.RawMessage }
-	}
-	err = json.Unmarshal(body, &stored)
-	return clusterapi.TemplateRead{Object: &stored.Metadata, Template: stored.Spec.Template}, err
+	return json.Unmarshal(body, into)
 }

@@ -35,7 +35,7 @@ func IsSteered(ds *appsv1.DaemonSet) bool {
 
 // HandBack returns the decision for a DaemonSet without a rollout policy: its conditions become false.
 func HandBack(ds *appsv1.DaemonSet, now time.Time) Decision {
-	const reason, text = "HandedBack", "The rollout policy was removed. With the update strategy OnDelete, nothing deletes outdated pods now."
+	const reason, text = "HandedBack", "The rollout policy was removed. If the update strategy is still OnDelete, nothing deletes outdated pods now."
 	return Decision{
 		Plan: daemonset.Plan{
 			DaemonSetRef: daemonset.Ref{Namespace: ds.Namespace, Name: ds.Name, UID: ds.UID},
