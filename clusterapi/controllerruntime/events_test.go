@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	eventsv1 "k8s.io/api/events/v1"
@@ -12,7 +13,6 @@ import (
 	toolsevents "k8s.io/client-go/tools/events"
 
 	"github.com/daemonplan/daemonplan/clusterapi/controllerruntime"
-	"github.com/daemonplan/daemonplan/daemonset"
 )
 
 // noteSink receives the note of each event that a broadcaster writes.
@@ -45,7 +45,7 @@ func TestEachNoteIsPublished(t *testing.T) {
 		select {
 		case got := <-sink:
 			require.Equal(t, note, got)
-		case <-time.After(10 * time.Second):
+		case <-time.After(10 * time.Second): //nolint:forbidigo // the real recorder uses the real clock
 			t.Fatal("no event was written")
 		}
 	}
