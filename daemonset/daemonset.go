@@ -25,6 +25,8 @@ type daemonSet struct {
 	selector           labels.Selector
 	version            rollout.EmulatedVersion
 	steered            bool // see Options.Steer
+	strategy           appsv1.DaemonSetUpdateStrategy
+	strategyErr        error // why steering cannot use maxUnavailable
 	onDelete           bool
 	surge              bool // two pods can run on a node during an update
 	minReady           time.Duration
@@ -78,7 +80,32 @@ func (ds *daemonSet) parseSpec(spec *appsv1.DaemonSetSpec) error {
 	case spec.MinReadySeconds < 0:
 		return &InvalidError{Field: "daemonSet.spec.minReadySeconds", Err: fmt.Errorf("%d is negative", spec.MinReadySeconds)}
 	}
-	if _, err := rollout.BudgetFor(spec.UpdateStrategy, 1); err != nil {
+	if err := ds.parseStrategy(spec.UpdateStrategy); err != nil {
+		return err
+	}
+	ds.minReady = time.Duration(spec.MinReadySeconds) * time.Second
+	ds.onDelete = ds.strategy.Type == appsv1.OnDeleteDaemonSetStrategyType
+	ds.surge = ds.budget(1).MaxSurge > 0
+	ds.templateGeneration, _ = legacyGeneration(ds.obj)
+	return nil
+}
+
+// parseStrategy sets the update strategy. An API server does not check maxUnavailable for OnDelete, so with steering its error
+// is one of the policy.
+func (ds *daemonSet) parseStrategy(s appsv1.DaemonSetUpdateStrategy) error {
+	if !ds.steered {
+		ds.strategy = s
+		return checkStrategy(s)
+	}
+	s = rollout.WithoutSurge(s)
+	if ds.strategyErr = checkStrategy(s); ds.strategyErr == nil {
+		ds.strategy = s
+	}
+	return nil
+}
+
+func checkStrategy(s appsv1.DaemonSetUpdateStrategy) error {
+	if _, err := rollout.BudgetFor(s, 1); err != nil {
 		field := "daemonSet.spec.updateStrategy"
 		var invalid *rollout.FieldError
 		if errors.As(err, &invalid) {
@@ -86,16 +113,12 @@ func (ds *daemonSet) parseSpec(spec *appsv1.DaemonSetSpec) error {
 		}
 		return &InvalidError{Field: field, Err: err}
 	}
-	ds.minReady = time.Duration(spec.MinReadySeconds) * time.Second
-	ds.onDelete = spec.UpdateStrategy.Type == appsv1.OnDeleteDaemonSetStrategyType
-	ds.surge = ds.budget(1).MaxSurge > 0
-	ds.templateGeneration, _ = legacyGeneration(ds.obj)
 	return nil
 }
 
 // budget returns the update budget for a number of desired nodes. Kubernetes v1.12 has no maxSurge.
 func (ds *daemonSet) budget(desired int) rollout.Budget {
-	budget, _ := rollout.BudgetFor(ds.obj.Spec.UpdateStrategy, desired) // parseSpec has checked the strategy
+	budget, _ := rollout.BudgetFor(ds.strategy, desired) // parseSpec has checked the strategy
 	if ds.version == rollout.Kubernetes112 && budget.MaxSurge > 0 {
 		return rollout.Budget{MaxUnavailable: max(budget.MaxUnavailable, min(desired, 1))}
 	}

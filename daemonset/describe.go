@@ -20,6 +20,7 @@ import (
 
 // Describe returns a plan as text for people and golden files. Each change and each node has one line.
 // Programs should read the fields or the JSON form of Plan, which also contain the whole objects.
+// The text leaves out the record and the account of a rollout.
 func Describe(p Plan) string {
 	d := &description{}
 	d.line("daemonset", p.DaemonSetRef.text())
@@ -69,18 +70,14 @@ func (d *description) line(label string, parts ...string) {
 
 // writes describes the changes to apply.
 func (d *description) writes(p Plan) {
-	for _, c := range p.Claims {
-		verb := "release"
-		if c.Adopt {
-			verb = "adopt"
-		}
-		d.line(verb, string(c.Kind)+" "+c.Ref.Name, string(c.Reason))
-	}
+	d.claims(p.Claims)
 	for _, r := range p.Relabels {
 		d.line("relabel", r.Pod.Name, "hash="+r.Hash)
 	}
 	for _, c := range p.Revisions {
-		d.line("history", string(c.Op), describeRevision(c.Revision), joinReasons(c.Reasons))
+		if !c.OnlyRecord() {
+			d.line("history", string(c.Op), describeRevision(c.Revision), joinReasons(c.Reasons))
+		}
 	}
 	for _, c := range p.Creates {
 		bind := ""
@@ -101,6 +98,16 @@ func (d *description) writes(p Plan) {
 	d.line("status", describeStatus(p.Status))
 	for _, e := range p.Events {
 		d.line("event", e.Type, e.Reason, e.Note)
+	}
+}
+
+func (d *description) claims(claims []Claim) {
+	for _, c := range claims {
+		verb := "release"
+		if c.Adopt {
+			verb = "adopt"
+		}
+		d.line(verb, string(c.Kind)+" "+c.Ref.Name, string(c.Reason))
 	}
 }
 

@@ -16,6 +16,9 @@
 // deletes to the Plan. If there are none, planRollingUpdate in update.go chooses outdated pods. history.go
 // contains the revisions, and report.go the reasons of nodes that wait.
 //
+// With a rollout policy, evaluate also advances the record, which record.go reads and writes. stable.go contains
+// the stable template, and rollout.go the account for users.
+//
 // # Differences from Kubernetes
 //
 // Plans match the DaemonSet controller of Kubernetes v1.37.2, with these deliberate differences:

@@ -3,20 +3,53 @@ package daemonset
 import (
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
-// evaluate updates the outcomes of the nodes that changed, and of those that time changed.
+// evaluate updates the outcomes of the nodes that changed, and of those that time changed. With a policy, it also advances the
+// record. Every plan begins with the stored record, because the write of the last one can have failed.
 func (c *cluster) evaluate(s ControllerState) {
 	c.setTime(s)
 	if c.readsOtherPods() {
 		c.readOtherPods()
 		c.markAllChanged()
 	}
+	if c.rollout.Attempt == nil {
+		c.evaluateChanged()
+		return
+	}
+	attempt := c.attempt
+	attempt.Resume(c.firstRecord())
+	for record, changed := attempt.Record, true; changed; record, changed = c.totals.update.Advance(&c.rollout, c.allUpdates) {
+		c.setRecord(record)
+		c.evaluateChanged()
+	}
+}
+
+// setRecord sets the record of the attempt. Each outcome depends on it.
+func (c *cluster) setRecord(r rollout.Record) {
+	if r.Equal(&c.attempt.Record) {
+		return
+	}
+	if r.Stable != c.attempt.Record.Stable {
+		c.stable = c.readStable(r.Stable)
+	}
+	c.attempt.Record, c.attempt.StableHashes = r, c.stable.hashes
+	c.markAllChanged()
+}
+
+func (c *cluster) allUpdates(yield func(*rollout.NodeUpdate) bool) {
+	for _, n := range c.nodes {
+		if !yield(&n.outcome.update) {
+			return
+		}
+	}
+}
+
+func (c *cluster) evaluateChanged() {
 	c.setUpdateRules()
-	changed, unused, earliestChanged := c.changed, false, false
+	changed, unused := c.changed, false
 	c.changed = nil
 	for _, n := range changed {
 		n.changed = false
@@ -26,18 +59,10 @@ func (c *cluster) evaluate(s ControllerState) {
 		if n.outcome.wait != nil { // the wait can depend on the time of the plan
 			c.markChanged(n)
 		}
-		old := n.nextChange
-		n.nextChange = n.findNextChange(c.now)
-		earliestChanged = earliestChanged || !old.IsZero() && old.Equal(c.nextChange) && !old.Equal(n.nextChange)
+		c.timers.set(n, c.timerOf(n))
 		unused = unused || n.unused()
 	}
-	candidates := changed
-	if earliestChanged { // any node can have the next change now
-		candidates, c.nextChange = c.nodes, time.Time{}
-	}
-	for _, n := range candidates {
-		c.nextChange = earlier(c.nextChange, n.nextChange)
-	}
+	c.timers.refresh()
 	if unused {
 		c.nodes = slices.DeleteFunc(c.nodes, (*node).unused)
 		maps.DeleteFunc(c.index, func(_ string, n *node) bool { return n.unused() })
@@ -47,11 +72,11 @@ func (c *cluster) evaluate(s ControllerState) {
 // setTime sets the time and the backoff of the plan, and marks the nodes whose outcome they can change.
 func (c *cluster) setTime(s ControllerState) {
 	now := wallTime(s.Now)
-	reached := func(t time.Time) bool { return !t.IsZero() && !t.After(now) }
-	wasSetBack := now.Before(c.now)
-	if wasSetBack || reached(c.nextChange) {
-		for _, n := range c.nodes {
-			if wasSetBack || reached(n.nextChange) {
+	if now.Before(c.now) {
+		c.markAllChanged()
+	} else if !c.timers.next.first().After(now) {
+		for _, n := range c.timers.nodes {
+			if !n.timer.first().After(now) {
 				c.markChanged(n)
 			}
 		}
@@ -64,17 +89,14 @@ func (c *cluster) setTime(s ControllerState) {
 	}
 }
 
-// setUpdateRules sets the budget and the policy. If other rules apply than before, it marks all nodes.
+// setUpdateRules sets what the outcomes read of the whole cluster. If this changes, it marks all nodes.
 func (c *cluster) setUpdateRules() {
-	old := c.rollout
-	c.rollout.Budget = c.ds.budget(c.rollout.Desired)
-	c.rollout.Policy = c.policy
-	if c.outdated == 0 { // there is nothing to update, and no time to wait for
-		c.rollout.Policy = rollout.Policy{}
-	}
-	// A percentage in maxSurge is 0 while no node is eligible.
-	surgeChanged := (old.Budget.MaxSurge > 0) != (c.rollout.Budget.MaxSurge > 0)
-	if surgeChanged || old.Policy.IsZero() != c.rollout.Policy.IsZero() {
+	desired := c.rollout.Desired
+	c.rollout.Budget = c.ds.budget(max(desired, toInt(c.keepsStable())))
+	selectsNodes := desired > 0 // otherwise a percentage in maxSurge is 0
+	updating := c.rollout.Attempt != nil && (c.outdated > 0 || c.keepsStable())
+	if selectsNodes != c.selectsNodes || updating != c.updating {
+		c.selectsNodes, c.updating = selectsNodes, updating
 		c.markAllChanged()
 	}
 }

@@ -29,7 +29,7 @@ func (c *cluster) planManage(plan *Plan) {
 
 func (c *cluster) planManageNode(plan *Plan, n *node) {
 	if n.outcome.create != "" {
-		c.planCreate(plan, n, n.outcome.create)
+		c.planCreate(plan, n, c.missingPod(n))
 	}
 	for _, d := range n.outcome.deletes {
 		if event, ok := endedEvent(n, d); ok {
@@ -42,16 +42,18 @@ func (c *cluster) planManageNode(plan *Plan, n *node) {
 }
 
 // planCreate adds a pod to create, or counts it as deferred if the plan already has a whole burst.
-func (c *cluster) planCreate(plan *Plan, n *node, reason Reason) {
+func (c *cluster) planCreate(plan *Plan, n *node, create PodCreate) {
 	if len(plan.Creates) == c.options.burst() {
 		plan.Deferred.Creates++
 		n.setReason(BurstExceeded)
 		return
 	}
-	plan.Creates = append(plan.Creates, PodCreate{
-		Node: n.name, Reason: reason, Bind: c.options.Scheduling != nil, Template: c.ds.customize(c.options, n.obj, c.template),
-	})
-	n.setReason(reason)
+	create.Node, create.Bind = n.name, c.options.Scheduling != nil
+	if create.Template == nil {
+		create.Template = c.ds.customize(c.options, n.obj, c.template)
+	}
+	plan.Creates = append(plan.Creates, create)
+	n.setReason(create.Reason)
 }
 
 // planDelete adds a pod to delete and reports true, or counts it as deferred if the plan already has a
@@ -69,27 +71,27 @@ func (c *cluster) planDelete(plan *Plan, n *node, d PodDelete) bool {
 }
 
 // manage finds the missing pod to create and the failed and excess pods to delete.
-func (r *rules) manage(n *node, out *outcome) {
+func (e *evaluator) manage(n *node, out *outcome) {
 	switch {
 	case n.obj == nil:
 		// Pod garbage collection deletes the bound pods of a missing node. The DaemonSet controller must
 		// delete the pinned ones, including terminating pods.
 		out.addDeletes(n, NodeMissing, func(p *pod) bool { return !p.bound })
-	case !n.decision.ShouldContinueRunning():
+	case n.isUnsuitable():
 		out.addDeletes(n, NodeUnsuitable, func(p *pod) bool { return p.state != Terminating })
 	case n.shuttingDown: // a new pod would end with the node
-		r.deleteFinished(n, out)
+		e.deleteFinished(n, out)
 		if len(n.pods) != 1 && n.decision.ShouldRun() {
 			out.wait = cmp.Or(out.wait, &wait{reason: ShuttingDown})
 		}
 	case len(n.pods) == 0:
-		if n.decision.ShouldSchedule() {
-			r.create(n, out, MissingPod)
+		if n.canSchedule() {
+			e.create(n, out, MissingPod)
 		}
 	default:
-		r.deleteFinished(n, out)
-		if r.ds.surge {
-			r.keepTwo(n, out)
+		e.deleteFinished(n, out)
+		if e.ds.surge {
+			e.keepTwo(n, out)
 		} else {
 			keepOne(n, out)
 		}
@@ -107,29 +109,29 @@ func (o *outcome) addDelete(p *pod, reason Reason) {
 }
 
 // deleteFinished deletes succeeded pods, and failed pods unless their backoff is running.
-func (r *rules) deleteFinished(n *node, out *outcome) {
+func (e *evaluator) deleteFinished(n *node, out *outcome) {
 	if !slices.ContainsFunc(n.pods, func(p pod) bool { return p.finished() }) {
 		return
 	}
-	entry, _ := r.backoff.Get(r.backoffKey(n))
+	entry, _ := e.backoff.Get(e.backoffKey(n))
 	for _, p := range n.podsByName((*pod).finished) {
 		if p.state == Succeeded {
 			out.addDelete(p, SucceededPod)
 			continue
 		}
-		if delay := r.options.Backoff.Wait(entry, r.now); delay > 0 {
-			out.wait = &wait{reason: FailedPodBackoff, until: planTime(r.now.Add(delay))}
+		if delay := e.options.Backoff.Wait(entry, e.now); delay > 0 {
+			out.wait = &wait{reason: FailedPodBackoff, until: planTime(e.now.Add(delay))}
 			continue
 		}
 		out.addDelete(p, FailedPod)
-		entry = r.options.Backoff.Next(entry, r.now) // for another failed pod on the node
+		entry = e.options.Backoff.Next(entry, e.now) // for another failed pod on the node
 	}
 }
 
 // create plans a new pod, unless a backoff delays it. Of two waits, the earlier one stays, because the plan changes
 // when it ends.
-func (r *rules) create(n *node, out *outcome, reason Reason) {
-	wait := r.createBackoff(n)
+func (e *evaluator) create(n *node, out *outcome, reason Reason) {
+	wait := e.createBackoff(n)
 	switch {
 	case wait == nil:
 		out.create = reason
@@ -140,12 +142,12 @@ func (r *rules) create(n *node, out *outcome, reason Reason) {
 
 // createBackoff returns the wait after a create that led to no usable pod, or nil. The next create would probably fail
 // in the same way.
-func (r *rules) createBackoff(n *node) *wait {
-	key := r.backoffKey(n)
+func (e *evaluator) createBackoff(n *node) *wait {
+	key := e.backoffKey(n)
 	key.Create = true
-	entry, _ := r.backoff.Get(key)
-	if delay := r.options.Backoff.Wait(entry, r.now); delay > 0 {
-		return &wait{reason: CreateBackoff, until: planTime(r.now.Add(delay))}
+	entry, _ := e.backoff.Get(key)
+	if delay := e.options.Backoff.Wait(entry, e.now); delay > 0 {
+		return &wait{reason: CreateBackoff, until: planTime(e.now.Add(delay))}
 	}
 	return nil
 }
@@ -169,7 +171,7 @@ func keepOne(n *node, out *outcome) {
 
 // keepTwo keeps one pod with the hash of the current revision and one other pod, because with surge both
 // can run during an update. As in Kubernetes, the template generation does not count here.
-func (r *rules) keepTwo(n *node, out *outcome) {
+func (e *evaluator) keepTwo(n *node, out *outcome) {
 	var current, other *pod
 	for i := range n.pods {
 		p := &n.pods[i]
@@ -184,7 +186,7 @@ func (r *rules) keepTwo(n *node, out *outcome) {
 		}
 	}
 	if current == nil && other == nil {
-		r.createWithoutLivePod(n, out)
+		e.createWithoutLivePod(n, out)
 	}
 	if current != nil && other != nil {
 		out.deleteIfReplaced(other, current)
@@ -204,13 +206,13 @@ func (o *outcome) deleteIfReplaced(other, current *pod) {
 // createWithoutLivePod creates a pod next to terminating or finished ones, because with surge it need not wait for them. While
 // a failed pod is in its backoff, the node gets a new pod only if another pod is deleted. Otherwise pods that always fail
 // would accumulate.
-func (r *rules) createWithoutLivePod(n *node, out *outcome) {
+func (e *evaluator) createWithoutLivePod(n *node, out *outcome) {
 	switch {
-	case !n.decision.ShouldSchedule() || out.wait != nil && len(out.deletes) == 0:
-	case r.options.Scheduling != nil && r.surgeFit(n) != rollout.FitsAlongside:
+	case !n.canSchedule() || out.wait != nil && len(out.deletes) == 0:
+	case e.options.Scheduling != nil && e.surgeFit(n) != rollout.FitsAlongside:
 		out.wait = cmp.Or(out.wait, &wait{reason: Suspended})
 	default:
-		r.create(n, out, NoLivePod)
+		e.create(n, out, NoLivePod)
 	}
 }
 

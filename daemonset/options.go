@@ -1,6 +1,8 @@
 package daemonset
 
 import (
+	"math"
+
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -31,6 +33,8 @@ type Options struct {
 	//
 	// If it returns an error, no node of this DaemonSet starts to update. Each waiting node has the reason InvalidPolicy,
 	// and a warning and an event contain the error. Missing and failed pods are still replaced.
+	//
+	// With a policy, plans also write RecordAnnotation, and contain Plan.Rollout.
 	Policy func(*appsv1.DaemonSet) (rollout.Policy, error)
 	// CustomizePod changes the template of a new pod for its node, for example the requests by node size. It
 	// must be a pure function that modifies only the template. PodCreate.Template contains the changed template.
@@ -51,11 +55,17 @@ type Options struct {
 	Surge SurgePolicy
 	// EmulatedVersion selects the update rules of an older Kubernetes version. Only updates follow it.
 	EmulatedVersion rollout.EmulatedVersion
-	// Steer means that another controller creates the pods, so unknown fields of the template do no harm. Package steer sets it.
+	// Steer plans for a cluster in which another controller creates the pods. The plan deletes only outdated pods, within
+	// maxUnavailable and without Burst, whatever the update strategy. Pass it to package steer, which selects what to apply.
 	Steer bool
+	// NoRecord neither reads nor writes RecordAnnotation. A rollout then forgets removed nodes, passed stages and used approvals.
+	NoRecord bool
 }
 
 func (o Options) burst() int {
+	if o.Steer {
+		return math.MaxInt
+	}
 	if o.Burst <= 0 {
 		return DefaultBurst
 	}

@@ -40,6 +40,9 @@ type Plan struct {
 	Suspended    []Suspension `json:"suspended,omitempty"`    // by node name, for the next Snapshot
 	SurgeBlocked []string     `json:"surgeBlocked,omitempty"` // nodes that update when other pods leave them; see Options.Surge
 
+	// Rollout is nil if no rollout policy applies, or if the plan has a Reason.
+	Rollout *Rollout `json:"rollout,omitempty"`
+
 	Nodes    []NodeReport `json:"nodes,omitempty"`    // all nodes, by name; nil for plans of a Planner
 	Warnings []Warning    `json:"warnings,omitempty"` // irregular input that Kubernetes ignores silently
 	Deferred Deferred     `json:"deferred,omitzero"`  // changes beyond Options.Burst, for later plans
@@ -86,8 +89,10 @@ type PodCreate struct {
 	Reason Reason `json:"reason"`
 	Bind   bool   `json:"bind,omitempty"` // with Options.Scheduling: set spec.nodeName instead of an affinity
 	// Template replaces Plan.Template for this pod, and shares memory with it. It is nil without
-	// Options.CustomizePod.
+	// Options.CustomizePod, unless the reason is StablePod.
 	Template *corev1.PodTemplateSpec `json:"template,omitempty"`
+	// Stable is the template for Plan.WithoutUpdate. It is nil unless the policy keeps the stable template.
+	Stable *corev1.PodTemplateSpec `json:"stable,omitempty"`
 }
 
 // PodDelete is a pod to delete, if its UID still matches.
@@ -163,9 +168,9 @@ type RevisionChange struct {
 	Reasons  []Reason                   `json:"reasons"` // several if one update has several causes
 }
 
-// Rollback returns the DaemonSet to the template of the previous revision, as kubectl rollout undo does.
+// Rollback returns the DaemonSet to the template of the stable revision, as kubectl rollout undo does.
 type Rollback struct {
-	Revision *appsv1.ControllerRevision `json:"revision"` // the previous revision
+	Revision *appsv1.ControllerRevision `json:"revision"` // the stable revision
 	Event    Event                      `json:"event"`    // to publish after the write
 }
 

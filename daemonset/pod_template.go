@@ -19,13 +19,19 @@ const maxNameLength = 253
 // podTemplate returns the template of new pods: that of the DaemonSet with the tolerations of daemon
 // pods and the labels of the revision.
 func (ds *daemonSet) podTemplate(revision Revision, o placement.Options) *corev1.PodTemplateSpec {
-	template := ds.obj.Spec.Template.DeepCopy()
-	template.Spec.Tolerations = placement.Tolerations(&template.Spec, o)
+	template := withRevision(&ds.obj.Spec.Template, revision.Hash, o)
 	if ds.templateGeneration != "" {
 		template.Labels = withLabel(template.Labels, legacyGenerationLabel, ds.templateGeneration)
 	}
-	if revision.Hash != "" {
-		template.Labels = withLabel(template.Labels, appsv1.ControllerRevisionHashLabelKey, revision.Hash)
+	return template
+}
+
+// withRevision returns a copy of a template with the tolerations of daemon pods, and with the hash unless it is empty.
+func withRevision(template *corev1.PodTemplateSpec, hash string, o placement.Options) *corev1.PodTemplateSpec {
+	template = template.DeepCopy()
+	template.Spec.Tolerations = placement.Tolerations(&template.Spec, o)
+	if hash != "" {
+		template.Labels = withLabel(template.Labels, appsv1.ControllerRevisionHashLabelKey, hash)
 	}
 	return template
 }
@@ -95,7 +101,7 @@ func (p Plan) CheckCreated(ds *appsv1.DaemonSet, c PodCreate, stored *corev1.Pod
 		return true, fmt.Errorf("the API server stored pod %s without the DaemonSet as its controller", stored.Name)
 	case !selector.Matches(labels.Set(stored.Labels)):
 		return true, fmt.Errorf("the API server stored pod %s without labels that match the selector", stored.Name)
-	case hashOf(stored.Labels) != hashOf(p.Template.Labels):
+	case hashOf(stored.Labels) != hashOf(cmp.Or(c.Template, p.Template).Labels):
 		return false, fmt.Errorf("the API server stored pod %s without the label %s of its revision", stored.Name, appsv1.ControllerRevisionHashLabelKey)
 	}
 	return false, nil

@@ -8,9 +8,11 @@ type Reason string
 
 // The reasons to create a pod.
 const (
-	MissingPod   Reason = "MissingPod"                 // the node should run a pod and has none
-	NoLivePod    Reason = "NoLivePod"                  // with surge: the node has only terminating or finished pods
-	SurgeStarted Reason = Reason(rollout.SurgeStarted) // next to an outdated pod, within maxSurge; or OutdatedUnavailable
+	MissingPod    Reason = "MissingPod"                 // the node should run a pod and has none
+	NoLivePod     Reason = "NoLivePod"                  // with surge: the node has only terminating or finished pods
+	SurgeStarted  Reason = Reason(rollout.SurgeStarted) // next to an outdated pod, within maxSurge; or OutdatedUnavailable
+	StablePod     Reason = "StablePod"                  // with keepStable: the node needs a pod before its turn
+	NewlyEligible Reason = "NewlyEligible"              // with keepStable: only the new template selects the node, and it is its turn
 )
 
 // The reasons to delete a pod.
@@ -38,10 +40,10 @@ const (
 	UpdateOnDelete    Reason = "UpdateOnDelete"                  // outdated; with OnDelete a user must delete the pod
 	OtherPodsFirst    Reason = "OtherPodsFirst"                  // outdated; updates wait for a plan without other creates and deletes
 	BurstExceeded     Reason = "BurstExceeded"                   // deferred, because the plan already has a whole burst
-	Misscheduled      Reason = "Misscheduled"                    // the node has a pod but would get no new one
+	Misscheduled      Reason = Reason(rollout.Misscheduled)      // the node has a pod but would get no new one
 	BudgetExhausted   Reason = Reason(rollout.BudgetExhausted)   // outdated; maxUnavailable or maxSurge allows no more nodes now
 	Suspended         Reason = "Suspended"                       // the node should run a pod, but the pod does not fit now
-	ShuttingDown      Reason = "ShuttingDown"                    // the node is shutting down; it gets no pod, and keeps an outdated one
+	ShuttingDown      Reason = Reason(rollout.ShuttingDown)      // the node is shutting down; it gets no pod, and keeps an outdated one
 	SurgeBlocked      Reason = Reason(rollout.SurgeBlocked)      // outdated; the new pod cannot run next to the old one
 	SurgeWaiting      Reason = Reason(rollout.SurgeWaiting)      // the updated pod next to the outdated one is not available yet
 	ExcessPods        Reason = Reason(rollout.ExcessPods)        // too many pods to decide which one to update
@@ -51,6 +53,7 @@ const (
 // The reasons to wait because of Options.Policy. The package rollout/policy has more. In all cases the pod is outdated.
 const (
 	InvalidPolicy      Reason = "InvalidPolicy"                    // the policy cannot be read; also the reason of a warning
+	UnreadableRecord   Reason = "UnreadableRecord"                 // the record is invalid or has a newer version; also the reason of a warning
 	PartitionReached   Reason = Reason(rollout.PartitionReached)   // the policy leaves the outdated pod on this many nodes
 	CanaryIncomplete   Reason = Reason(rollout.CanaryIncomplete)   // the update is not complete yet on the first nodes
 	LowerRanksFirst    Reason = Reason(rollout.LowerRanksFirst)    // the update is not complete yet on nodes that update earlier
@@ -81,6 +84,7 @@ const (
 	HashLabelMissing  Reason = "HashLabelMissing"  // a revision without a hash label gets its name as the hash
 	RolledBack        Reason = "RolledBack"        // an older revision is current again and gets the highest number
 	DuplicateRevision Reason = "DuplicateRevision" // another revision contains the same template
+	RecordChanged     Reason = "RecordChanged"     // only the record of the rollout changes
 	HistoryLimit      Reason = "HistoryLimit"      // beyond revisionHistoryLimit, and no pod has the revision
 )
 

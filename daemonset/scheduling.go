@@ -41,11 +41,11 @@ func (c *cluster) readOtherPods() {
 }
 
 // fitFor returns the matcher for the new pod of a node.
-func (r *rules) fitFor(n *node) *fit.Matcher {
-	if template := r.ds.customize(r.options, n.obj, r.template); template != nil {
-		return r.ds.fitMatcher(r.options, &template.Spec)
+func (e *evaluator) fitFor(n *node) *fit.Matcher {
+	if template := e.ds.customize(e.options, n.obj, e.template); template != nil {
+		return e.ds.fitMatcher(e.options, &template.Spec)
 	}
-	return r.fit
+	return e.fit
 }
 
 func (ds *daemonSet) fitMatcher(o Options, spec *corev1.PodSpec) *fit.Matcher {
@@ -77,14 +77,14 @@ func (c *cluster) countOtherPods() OccupancyFunc {
 }
 
 // placementOf returns whether a node can run a pod, with all findings that prevent it.
-func (r *rules) placementOf(n *node) placement.Result {
+func (e *evaluator) placementOf(n *node) placement.Result {
 	if n.decision == placement.Run {
 		return placement.Result{Decision: placement.Run}
 	}
-	if r.fit == nil || r.options.Scheduling == nil {
-		return r.matcher.Evaluate(n.obj)
+	if e.fit == nil || e.options.Scheduling == nil {
+		return e.matcher.Evaluate(n.obj)
 	}
-	return r.fitFor(n).Evaluate(n.obj, r.occupancy(n.name), n.podObjects()...)
+	return e.fitFor(n).Evaluate(n.obj, e.occupancy(n.name), n.podObjects()...)
 }
 
 func (n *node) podObjects() []*corev1.Pod {
@@ -96,11 +96,11 @@ func (n *node) podObjects() []*corev1.Pod {
 }
 
 // surgeFit returns whether a new pod can run next to the existing pods of the DaemonSet.
-func (r *rules) surgeFit(n *node) rollout.SurgeFit {
-	if r.fit == nil || !r.ds.surge {
+func (e *evaluator) surgeFit(n *node) rollout.SurgeFit {
+	if e.fit == nil || !e.ds.surge {
 		return rollout.FitsAlongside
 	}
-	matcher, own, others := r.fitFor(n), n.podObjects(), r.occupancy(n.name)
+	matcher, own, others := e.fitFor(n), n.podObjects(), e.occupancy(n.name)
 	all := others.Clone()
 	for _, pod := range own {
 		all.Add(pod)

@@ -23,7 +23,7 @@ func (c *cluster) planWarnings(plan *Plan) {
 	if _, err := legacyGeneration(c.ds.obj); err != nil {
 		plan.Warnings = append(plan.Warnings, c.ds.warning(UnparsableGeneration, err))
 	}
-	c.planInvalidPolicy(plan)
+	c.planPolicyWarnings(plan)
 	c.planUnknownFields(plan)
 	plan.Warnings = append(plan.Warnings, c.history.warnings...)
 	c.planPodWarnings(plan)

@@ -1,7 +1,54 @@
 package rollout
 
-// Attempt describes the update to the current revision.
+import (
+	"slices"
+)
+
+// Attempt describes the update to the current revision. A template that returns begins a new attempt.
 type Attempt struct {
 	// Hashes contains the hash of the current revision, and then those of other revisions with an equal template.
 	Hashes []string
+	// Names contains HASH/NUMBER for each revision of Hashes that was current during this attempt.
+	Names []string
+	// StableHashes contains Record.Stable, and the hashes of other revisions with an equal template.
+	StableHashes []string
+	Rules        Rules
+	Record       Record
+}
+
+// IsWayBack reports whether the current revision is the stable one, or the stable one before it. Such an update needs no stage,
+// approval or partition. The result is false for nil.
+func (a *Attempt) IsWayBack() bool {
+	return a != nil && (a.isStable() || slices.Contains(a.Hashes, a.Record.Previous))
+}
+
+func (a *Attempt) isStable() bool { return slices.Contains(a.Hashes, a.Record.Stable) }
+
+// IsApproved reports whether the attempt has this approval. Nil means that it needs none.
+func (a *Attempt) IsApproved(approval *Approval) bool {
+	return approval == nil || a.IsWayBack() || approval.containsAny(a.Names) || approval.containsAny(a.Hashes) && !a.Record.StaleApproval
+}
+
+func (a *Approval) containsAny(names []string) bool {
+	return slices.ContainsFunc(names, func(name string) bool { return slices.Contains(a.Approved, name) })
+}
+
+// Resume sets the record, and adapts it to the rules. If the stages have changed or the approval is missing, no stage has passed.
+func (a *Attempt) Resume(r Record) {
+	if approval := a.Rules.Approval; approval != nil && !approval.containsAny(a.Hashes) {
+		r.StaleApproval = false
+	}
+	r.KeepStable = a.Rules.KeepStable
+	a.Record = r
+	if stages := a.Rules.stagesDigest(); stages != r.Stages || !a.IsApproved(a.Rules.Approval) {
+		a.Record.Stages, a.Record.Passed = stages, 0
+	}
+}
+
+// openStage returns the first stage that has not passed. Nil means that it is the turn of every node.
+func (a *Attempt) openStage() *Stage {
+	if a == nil || a.Record.Passed >= len(a.Rules.Stages) || a.IsWayBack() {
+		return nil
+	}
+	return a.Rules.Stages[a.Record.Passed]
 }

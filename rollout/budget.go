@@ -69,6 +69,15 @@ func BudgetFor(s appsv1.DaemonSetUpdateStrategy, desired int) (Budget, error) {
 	return Budget{MaxUnavailable: unavailable, MaxSurge: surge}, nil
 }
 
+// WithoutSurge returns a rolling update with the maxUnavailable of a strategy of any type.
+func WithoutSurge(s appsv1.DaemonSetUpdateStrategy) appsv1.DaemonSetUpdateStrategy {
+	result := appsv1.DaemonSetUpdateStrategy{Type: appsv1.RollingUpdateDaemonSetStrategyType}
+	if s.RollingUpdate != nil {
+		result.RollingUpdate = &appsv1.RollingUpdateDaemonSet{MaxUnavailable: s.RollingUpdate.MaxUnavailable}
+	}
+	return result
+}
+
 // Scale returns a limit as a number of nodes. A percentage of total is rounded up. If the limit is nil, Scale returns missing.
 func Scale(limit *intstr.IntOrString, missing, total int) (int, error) {
 	// The functions of intstr accept negative values and overflow for large ones.

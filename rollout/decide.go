@@ -26,6 +26,9 @@ type Input struct {
 	Policy Policy
 	// Now is the time of the decision. Only the policy reads it.
 	Now time.Time
+	// Attempt contains the rules and the record that apply with the policy. Pods then need their Object and Attempt. If it is
+	// nil, only the functions of the policy apply, and they see only eligible nodes.
+	Attempt *Attempt
 }
 
 // Result contains the next steps of an update. All lists are sorted by node name, and nil if they

@@ -12,4 +12,8 @@
 //
 // A [Policy] makes an update slower or leaves out nodes, for example with canaries, a pause or a time window. The
 // package rollout/policy contains ready-made policies, which users can also write as YAML.
+//
+// An [Attempt] adds memory to a policy. A node is reached if the attempt can be the cause of a problem there, and then counts
+// for every limit. [Totals.Advance] computes the next [Record], and [Totals.Account] says how far the attempt is. In the code,
+// reach.go reads a node, step.go limits its step, and facts.go counts it.
 package rollout

@@ -3,6 +3,7 @@ package rollout
 import (
 	"cmp"
 	"slices"
+	"time"
 )
 
 // NodeUpdate is what one node needs from an update, whatever happens on other nodes. The zero value
@@ -44,14 +45,26 @@ const (
 	LimitInPlace              // what the steps of LimitBudget leave of maxSurge
 	LimitSurplus              // the number of available pods beyond the desired number
 
+	// The following limits need an Attempt.
+
+	LimitMissing // the partition; see Node.Missing
+	LimitRepair  // the partition, because the pod can be the cause of a problem
+	LimitReached // the budget that reached nodes leave, because the pod is only briefly unready
+	LimitEarly   // as LimitTurn, but one broken pod updates if the open stage needs its share of the budget
+	LimitTurn    // no node takes the step, because an earlier stage is open
+
 	numLimits
 )
 
-// Evaluate returns what a node needs from an update. It reads neither in.Nodes nor in.Desired.
+// Evaluate returns what a node needs from an update. It does not read in.Nodes, and of in.Desired only whether it is zero.
 func (in *Input) Evaluate(n *Node) NodeUpdate {
 	u := in.evaluate(n)
 	if !in.Policy.IsZero() {
 		in.applyPolicy(n, &u)
+	}
+	if n.ShuttingDown && u.Step != StepNone {
+		u.wait(ShuttingDown)
+		u.More = nil
 	}
 	return u
 }
@@ -60,7 +73,7 @@ func (in *Input) evaluate(n *Node) NodeUpdate {
 	switch {
 	case in.EmulatedVersion == Kubernetes112:
 		return evaluatePods(n)
-	case in.Budget.MaxSurge > 0:
+	case in.Budget.MaxSurge > 0 && n.Role != Removed:
 		return in.evaluateSurge(n)
 	}
 	u := evaluateReplacement(n)
@@ -191,5 +204,22 @@ func (u *NodeUpdate) Terms() Terms {
 
 // Compare orders steps by urgency: first those that need no budget, then by rank.
 func (u *NodeUpdate) Compare(o *NodeUpdate) int {
-	return cmp.Or(toInt(u.Limit >= LimitBudget)-toInt(o.Limit >= LimitBudget), cmp.Compare(u.Terms().Rank, o.Terms().Rank))
+	return cmp.Or(toInt(u.needsBudget())-toInt(o.needsBudget()), cmp.Compare(u.Terms().Rank, o.Terms().Rank))
 }
+
+// Recheck returns when the update changes by itself, because a pod starts or stops counting as broken. Zero means never.
+func (u *NodeUpdate) Recheck() time.Time {
+	if u.policy == nil {
+		return time.Time{}
+	}
+	return u.policy.recheck
+}
+
+func (u *NodeUpdate) needsBudget() bool {
+	return u.Limit == LimitBudget || u.Limit == LimitInPlace || u.Limit == LimitSurplus
+}
+
+// starts reports whether the step begins the update of the node. A surge that has started always continues.
+func (u *NodeUpdate) starts() bool { return u.Step > StepWait && u.Limit != LimitNone }
+
+func (u *NodeUpdate) wait(reason Reason) { u.Step, u.Reason = StepWait, reason }

@@ -23,7 +23,24 @@ type Node struct {
 	// Pods are the pods on the node, in any order. They include failed and succeeded pods, which Kubernetes
 	// counts as unavailable.
 	Pods []Pod
+	// ShuttingDown means that the node takes no step. It uses as much of the budget as without the shutdown.
+	ShuttingDown bool
+	// Missing means that the node needs a pod, and that Rules.KeepStable applies. If the node takes its step, the pod has the
+	// current template. Otherwise it has the stable one.
+	Missing bool
+	// Role says which templates select the node, if Rules.KeepStable applies. The node is eligible if one of them does.
+	Role StableRole
 }
+
+// StableRole compares where the current template and the stable one run.
+type StableRole uint8
+
+// The values of StableRole.
+const (
+	Unchanged StableRole = iota // both templates select the node, or none
+	Added                       // only the current template selects the node
+	Removed                     // only the stable template selects the node
+)
 
 // Pod is a pod of the DaemonSet.
 type Pod struct {

@@ -8,7 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// Policy changes the order, pace and extent of a rolling update. It never decides which nodes run a pod. It never allows
+// Policy changes the order, pace and extent of a rolling update. Only Rules.KeepStable affects which nodes run a pod. A policy never allows
 // more than the update strategy, except on nodes that it exempts. The zero value changes nothing.
 //
 // Both functions must be pure, and each can be nil. [All] combines policies, and the package rollout/policy contains
@@ -19,10 +19,12 @@ type Policy struct {
 	Node func(node *corev1.Node, pods []Pod, now time.Time) Terms
 	// Update returns the limits for the whole update.
 	Update func(p Progress, now time.Time) Pace
+	// Rules contains the stages and everything else that needs the record. The functions apply in addition.
+	Rules Rules
 }
 
-// IsZero reports whether both functions are nil.
-func (p Policy) IsZero() bool { return p.Node == nil && p.Update == nil }
+// IsZero reports whether both functions are nil, and the rules are zero.
+func (p Policy) IsZero() bool { return p.Node == nil && p.Update == nil && p.Rules.isZero() }
 
 // Terms say how one node takes part in an update. The zero value means what Kubernetes does.
 type Terms struct {
@@ -37,20 +39,22 @@ type Terms struct {
 
 // Pace limits the whole update. Each field can only restrict it. The zero value means what Kubernetes does.
 type Pace struct {
-	Partition int       // how many nodes keep their outdated pod, as in a StatefulSet; see AllNodes
-	Reason    Reason    // why they keep it; empty means PartitionReached
-	Until     time.Time // when Partition changes although nodes and pods do not; zero means never
-	Canary    int       // on how many nodes the update must be complete before it starts on others
-	InOrder   bool      // a rank waits until the update is complete on all nodes of lower ranks
-	Budget    int       // how many nodes can be unavailable or have a surge pod; zero means no limit
-	PerGroup  int       // the same limit for the nodes of each Terms.Group
-	Rollback  Reason    // why the update failed, so that the DaemonSet returns to the previous revision; usually empty
+	Partition   int       // how many nodes keep their outdated pod, as in a StatefulSet; see AllNodes
+	Reason      Reason    // why they keep it; empty means PartitionReached
+	Until       time.Time // when Partition or OnlyRepairs changes although nodes and pods do not; zero means never
+	Canary      int       // on how many nodes the update must be complete before it starts on others
+	InOrder     bool      // a rank waits until the update is complete on all nodes of lower ranks
+	Budget      int       // how many nodes can be unavailable or have a surge pod; zero means no limit
+	PerGroup    int       // the same limit for the nodes of each Terms.Group
+	Rollback    Reason    // why the update failed, so that the DaemonSet returns to the stable revision; usually empty
+	OnlyRepairs Reason    // why only steps of LimitRepair start; usually empty
 }
 
 // AllNodes is the Pace.Partition of a paused update.
 const AllNodes = math.MaxInt
 
-// Progress counts the nodes that should run a pod. Nodes with Terms.Exempt count only in Desired and Outdated.
+// Progress counts the nodes that should run a pod, and with an Attempt also those that it has reached.
+// Nodes with Terms.Exempt count only in Desired and Outdated.
 type Progress struct {
 	Desired     int // all nodes that should run a pod
 	Outdated    int // the update has not started: the node has only outdated pods
@@ -59,6 +63,9 @@ type Progress struct {
 	Unavailable int // the node has no available pod
 	Failed      int // Terms.Failed is true
 	Canaries    int // Terms.Rank is below zero
+
+	// Attempt is Input.Attempt, and can be nil. Its method IsWayBack says whether the update returns to a stable revision.
+	Attempt *Attempt
 }
 
 func (p *Progress) add(o *Progress, by int) {
@@ -74,8 +81,14 @@ func (p *Progress) add(o *Progress, by int) {
 // policyResult contains the terms of a policy for one node.
 type policyResult struct {
 	terms    Terms
-	eligible bool
+	eligible bool     // or reached
 	progress Progress // what the node adds to the Progress of the update
+
+	// These fields need an Attempt.
+	name    string
+	digest  Digest
+	facts   facts
+	recheck time.Time
 }
 
 // applyPolicy changes what a node needs to what the policy allows there.
@@ -85,7 +98,10 @@ func (in *Input) applyPolicy(n *Node, u *NodeUpdate) {
 	if in.Policy.Node != nil && n.Object != nil {
 		*terms = in.Policy.Node(n.Object, n.Pods, in.Now)
 	}
-	if n.Eligible {
+	wait := terms.Wait // the rules can add a wait that does not stop a repair
+	if in.Attempt != nil {
+		in.applyAttempt(n, u, result)
+	} else if n.Eligible {
 		result.progress = progressOf(n.Pods, terms)
 	}
 	for ; u != nil; u = u.More {
@@ -96,8 +112,8 @@ func (in *Input) applyPolicy(n *Node, u *NodeUpdate) {
 				u.Limit = LimitPolicy
 			}
 		}
-		if terms.Wait != "" && u.Step > StepWait && u.Limit != LimitNone { // a surge that has started continues
-			u.Step, u.Reason = StepWait, terms.Wait
+		if wait != "" && u.starts() {
+			u.wait(wait)
 		}
 	}
 }
@@ -128,13 +144,19 @@ func toInt(b bool) int { //nolint:revive // the parameter is a value, not a cont
 }
 
 // All combines policies. The strictest limit applies, for example the largest Partition and the smallest Budget.
-// A flag is true if one policy sets it. Ranks are added. The first Group and the first Terms.Wait apply.
+// A flag is true if one policy sets it. Ranks are added. The first Group and the first Terms.Wait apply. Stages follow
+// each other, with canaries first.
 func All(policies ...Policy) Policy {
+	var rules Rules
+	for i := range policies {
+		rules = rules.and(&policies[i].Rules)
+	}
 	return Policy{
+		Rules: rules,
 		Node: func(node *corev1.Node, pods []Pod, now time.Time) Terms {
 			var all Terms
-			for _, p := range policies {
-				if p.Node != nil {
+			for i := range policies {
+				if p := &policies[i]; p.Node != nil {
 					all = all.and(p.Node(node, pods, now))
 				}
 			}
@@ -178,6 +200,7 @@ func (p Pace) and(o Pace) Pace {
 	all.PerGroup = stricter(p.PerGroup, o.PerGroup)
 	all.Budget = stricter(p.Budget, o.Budget)
 	all.Rollback = cmp.Or(p.Rollback, o.Rollback)
+	all.OnlyRepairs = cmp.Or(p.OnlyRepairs, o.OnlyRepairs)
 	return all
 }
 

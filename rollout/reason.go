@@ -51,4 +51,20 @@ const (
 	GroupLimitReached Reason = "GroupLimitReached"
 	// TooManyUnavailable means that Pace.Budget allows no more nodes now.
 	TooManyUnavailable Reason = "TooManyUnavailable"
+	// Paused means that a user has paused the update.
+	Paused Reason = "Paused"
+	// OutsideWindow means that the time window of the policy is closed.
+	OutsideWindow Reason = "OutsideWindow"
+	// NodeDown means that the node is down, and that the update has not reached it.
+	NodeDown Reason = "NodeDown"
+	// Misscheduled means that the node has a pod, but would get no new one. See Rules.SkipIneligible.
+	Misscheduled Reason = "Misscheduled"
+	// NoCanaryNodes means that the first stage has no member that runs the new template.
+	NoCanaryNodes Reason = "NoCanaryNodes"
+	// CanariesLost means that so many members of a stage were removed that it chooses no more.
+	CanariesLost Reason = "CanariesLost"
+	// TooManyFailed means that as many nodes have failed as Rules.MaxFailed allows.
+	TooManyFailed Reason = "TooManyFailed"
+	// ShuttingDown means that the node is shutting down. It needs no policy.
+	ShuttingDown Reason = "ShuttingDown"
 )

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"math"
 	"slices"
-	"time"
 )
 
 // Select decides how many nodes can take their step now, and returns their number. It does not read in.Nodes.
@@ -12,54 +11,144 @@ func (t *Totals) Select(in *Input) int {
 	t.buckets = slices.DeleteFunc(t.buckets, func(b *bucket) bool { // ranks and groups can change often
 		return b.incomplete == 0 && b.steps == [numLimits]int{}
 	})
-	t.pace = Pace{}
-	if in.Policy.Update != nil {
-		t.pace = in.Policy.Update(t.progress, in.Now)
-		t.pace.Reason = cmp.Or(t.pace.Reason, PartitionReached)
-	}
-	lowest := slices.IndexFunc(t.buckets, func(b *bucket) bool { return b.incomplete > 0 })
-	start := quota{nodes: math.MaxInt} // for nodes that start to update
-	if t.pace.Partition > 0 {
-		start.restrict(t.progress.Outdated-t.pace.Partition, t.pace.Reason)
-	}
-	if t.progress.Complete < t.pace.Canary && lowest >= 0 { // there can be fewer nodes than canaries
-		start.restrict(t.pace.Canary-t.started, CanaryIncomplete)
-	}
-	t.keepReason = start.reason
-	budget := quota{in.budget() - t.usesBudget, BudgetExhausted}
-	if t.pace.Budget > 0 {
-		budget.restrict(t.pace.Budget-t.unavailable, TooManyUnavailable)
-	}
-	surplus := quota{t.available - max(in.Desired, 0), AvailabilityShort}
-
-	allowed, groups := 0, t.groupQuotas()
+	t.readPace(in)
+	t.selected = 0
+	s := t.newSelection(in)
 	for _, b := range t.buckets {
-		rankQuota, group := &start, cmp.Or(groups[b.group], &quota{nodes: math.MaxInt})
-		if t.pace.InOrder && t.pace.Partition < AllNodes && lowest >= 0 && b.rank > t.buckets[lowest].rank {
-			rankQuota = &quota{0, waitForRank(t.buckets[lowest].rank)}
-		}
-		allowed += t.allow(b, LimitNone)
-		allowed += t.allow(b, LimitBudget, rankQuota, group, &budget)
-		allowed += t.allow(b, LimitInPlace, rankQuota, group, &budget)
-		allowed += t.allow(b, LimitPolicy, rankQuota)
-		allowed += t.allow(b, LimitSurplus, rankQuota, &surplus)
+		t.allow(b, LimitMissing, t.rankQuota(&s, b))
 	}
-	return allowed
+	for _, b := range t.buckets {
+		t.allowSteps(&s, b)
+	}
+	if in.Attempt != nil {
+		t.allowUnready(&s, in.Attempt)
+	}
+	return t.selected
 }
 
-// groupQuotas returns how many nodes of each group can still become unavailable. Groups without a limit have no quota.
-func (t *Totals) groupQuotas() map[string]*quota {
-	if t.pace.PerGroup == 0 {
-		return nil
+// readPace asks the policy for its pace, and stops the update if too many nodes fail.
+func (t *Totals) readPace(in *Input) {
+	t.pace = Pace{}
+	if in.Policy.Update != nil {
+		progress := t.progress
+		progress.Attempt = in.Attempt
+		t.pace = in.Policy.Update(progress, in.Now)
+		t.pace.Reason = cmp.Or(t.pace.Reason, PartitionReached)
 	}
-	groups := map[string]*quota{}
+	switch a := in.Attempt; {
+	case a == nil || a.Rules.MaxFailed == nil:
+	case a.IsWayBack() && t.nodes[isFailing] >= a.Rules.MaxFailed.Pods:
+		t.pace.OnlyRepairs = TooManyFailed
+	case len(a.Record.Failed) > 0:
+		stop := Pace{Partition: AllNodes, Reason: TooManyFailed}
+		if a.Rules.MaxFailed.Rollback && t.pace.Reason != Paused { // a pause lets the user examine the failed pods
+			stop.Rollback = TooManyFailed
+		}
+		t.pace = t.pace.and(stop)
+	}
+}
+
+// selection contains the quotas of one call of Select.
+type selection struct {
+	lowest    int    // the first bucket with an incomplete node; -1 if there is none
+	start     quota  // for nodes that start to update
+	ordinary  quota  // for all steps except repairs
+	surplus   quota  // for steps of LimitSurplus
+	remaining budget // what the unavailable nodes leave
+	unreached budget // what the unavailable reached nodes leave
+}
+
+// budget says how many more nodes can become unavailable, in all and in each group.
+type budget struct {
+	all    quota
+	groups map[string]*quota // nil without Pace.PerGroup
+	none   quota             // for groups without a limit
+}
+
+func (b *budget) group(name string) *quota {
+	b.none.nodes = math.MaxInt
+	return cmp.Or(b.groups[name], &b.none)
+}
+
+func (t *Totals) newSelection(in *Input) selection {
+	s := selection{
+		lowest:   slices.IndexFunc(t.buckets, func(b *bucket) bool { return b.incomplete > 0 }),
+		start:    quota{nodes: math.MaxInt},
+		ordinary: quota{nodes: math.MaxInt},
+		surplus:  quota{t.available - max(in.Desired, 0), AvailabilityShort},
+	}
+	if t.pace.Partition > 0 {
+		s.start.restrict(t.progress.Outdated-t.pace.Partition, t.pace.Reason)
+	}
+	if t.progress.Complete < t.pace.Canary && s.lowest >= 0 { // there can be fewer nodes than canaries
+		s.start.restrict(t.pace.Canary-t.started, CanaryIncomplete)
+	}
+	if t.pace.OnlyRepairs != "" {
+		s.ordinary.restrict(0, t.pace.OnlyRepairs)
+	}
+	t.keepReason = s.start.reason
+	disrupted := t.nodes[isDisrupted]
+	s.remaining = t.budgetOf(in.budget()-t.usesBudget, t.unavailable, func(b *bucket) int { return b.unavailable })
+	s.unreached = t.budgetOf(in.budget()-disrupted, disrupted, func(b *bucket) int { return b.disrupted })
+	return s
+}
+
+// budgetOf restricts what the update strategy leaves by Pace.Budget and Pace.PerGroup.
+func (t *Totals) budgetOf(left, unavailable int, unavailableIn func(*bucket) int) budget {
+	result := budget{all: quota{left, BudgetExhausted}}
+	if t.pace.Budget > 0 {
+		result.all.restrict(t.pace.Budget-unavailable, TooManyUnavailable)
+	}
+	if t.pace.PerGroup == 0 {
+		return result
+	}
+	result.groups = map[string]*quota{}
 	for _, b := range t.buckets {
 		if b.group != "" {
-			groups[b.group] = cmp.Or(groups[b.group], &quota{t.pace.PerGroup, GroupLimitReached})
-			groups[b.group].nodes -= b.unavailable
+			result.groups[b.group] = cmp.Or(result.groups[b.group], &quota{t.pace.PerGroup, GroupLimitReached})
+			result.groups[b.group].nodes -= unavailableIn(b)
 		}
 	}
-	return groups
+	return result
+}
+
+// rankQuota returns the quota for the nodes of a bucket that start to update.
+func (t *Totals) rankQuota(s *selection, b *bucket) *quota {
+	if t.pace.InOrder && t.pace.Partition < AllNodes && s.lowest >= 0 && b.rank > t.buckets[s.lowest].rank {
+		return &quota{0, waitForRank(t.buckets[s.lowest].rank)}
+	}
+	return &s.start
+}
+
+// allowSteps decides about available and broken pods in their turn, and about repairs.
+func (t *Totals) allowSteps(s *selection, b *bucket) {
+	rank, group := t.rankQuota(s, b), s.remaining.group(b.group)
+	t.allow(b, LimitNone)
+	started := t.allow(b, LimitRepair, rank)
+	started += t.allow(b, LimitBudget, rank, &s.ordinary, group, &s.remaining.all)
+	started += t.allow(b, LimitInPlace, rank, &s.ordinary, group, &s.remaining.all)
+	started += t.allow(b, LimitPolicy, rank, &s.ordinary)
+	t.allow(b, LimitSurplus, rank, &s.ordinary, &s.surplus)
+	s.unreached.all.nodes -= started
+	s.unreached.group(b.group).nodes -= started
+}
+
+// allowUnready decides about briefly unready pods, and about nodes before their turn.
+func (t *Totals) allowUnready(s *selection, a *Attempt) {
+	stageWaits := false
+	for _, b := range t.buckets {
+		t.allow(b, LimitReached, t.rankQuota(s, b), &s.ordinary, s.unreached.group(b.group), &s.unreached.all)
+		stageWaits = stageWaits || b.steps[LimitBudget]+b.steps[LimitInPlace] > 0
+	}
+	closed := quota{0, t.turnReason(a, s.start)}
+	early := closed
+	if stageWaits && t.selected == 0 && t.nodes[isDisrupted] == 0 { // broken pods of later stages can fill the budget for ever
+		early.nodes = 1
+	}
+	for _, b := range t.buckets {
+		t.allow(b, LimitEarly, &early, t.rankQuota(s, b))
+		t.allow(b, LimitTurn, &closed)
+	}
 }
 
 // waitForRank returns the reason of nodes that wait for nodes with a lower rank.
@@ -97,6 +186,7 @@ func (t *Totals) allow(b *bucket, limit Limit, quotas ...*quota) int {
 		q.nodes -= allowed.nodes
 	}
 	b.allowed[limit], b.waits[limit] = allowed.nodes, allowed.reason
+	t.selected += allowed.nodes
 	return allowed.nodes
 }
 
@@ -115,46 +205,6 @@ func (t *Totals) Take(u *NodeUpdate) bool {
 	}
 	b.allowed[u.Limit]--
 	return true
-}
-
-// Wait returns why a node does not take its step, and when the wait ends by itself. Zero means that only a change in the
-// cluster ends it. The reason is empty if the node needs no step. Callers call Wait after Take.
-func (t *Totals) Wait(u *NodeUpdate) (Reason, time.Time) {
-	switch {
-	case u.Step == StepWait && u.Reason == u.Terms().Wait:
-		return u.Reason, u.Terms().Until
-	case u.Step <= StepWait:
-		return u.Reason, time.Time{}
-	}
-	reason := t.bucketOf(u).waits[u.Limit]
-	if t.keeps(u) {
-		reason = t.keepReason
-	}
-	switch {
-	case reason == t.pace.Reason && t.pace.Partition == AllNodes: // otherwise a pause can start at Until
-		return reason, t.pace.Until
-	case reason == CanaryIncomplete || reason == LowerRanksFirst:
-		return reason, t.pendingUntil(u.Terms().Rank)
-	}
-	return reason, time.Time{}
-}
-
-// pendingUntil returns when a wait for canaries and lower ranks ends by itself. Zero means that a change in the cluster must end it.
-func (t *Totals) pendingUntil(rank int) (until time.Time) {
-	canaries := t.pace.Canary - t.progress.Complete // how many must still become complete
-	if canaries > 0 && canaries != t.progress.Pending {
-		return time.Time{}
-	}
-	for _, b := range t.buckets {
-		isLower := t.pace.InOrder && b.rank < rank
-		if isLower && b.incomplete > b.pending {
-			return time.Time{}
-		}
-		if (isLower || canaries > 0) && b.pendingUntil.After(until) {
-			until = b.pendingUntil
-		}
-	}
-	return until
 }
 
 // Pace returns the result of Policy.Update in the last call of Select.

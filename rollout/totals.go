@@ -18,7 +18,10 @@ type Totals struct {
 	started     int // nodes on which the update has started
 	unavailable int // nodes that Pace.Budget limits
 
+	evidence // only with an Attempt
+
 	// Select sets these fields.
+	selected   int // its result
 	pace       Pace
 	keepReason Reason // why ineligible nodes keep their outdated pods; empty if they lose them
 }
@@ -31,6 +34,7 @@ type bucket struct {
 	pending      int            // incomplete nodes that become complete by themselves
 	pendingUntil time.Time      // when the last of them becomes complete; Remove does not change it
 	unavailable  int            // nodes that Pace.PerGroup limits
+	disrupted    int            // reached nodes that are not complete
 	steps        [numLimits]int // nodes that need a step
 	ineligible   [numLimits]int // nodes in steps that are not eligible; see NodeUpdate.leavesIneligible
 
@@ -48,6 +52,7 @@ func (t *Totals) Remove(u *NodeUpdate) { t.count(u, -1) }
 func (t *Totals) count(u *NodeUpdate, by int) {
 	if p := u.policy; p != nil {
 		t.progress.add(&p.progress, by)
+		t.evidence.count(p, by)
 		if p.eligible && !p.terms.Exempt {
 			b := t.bucketOf(u)
 			t.started += by * (1 - p.progress.Outdated)
@@ -57,6 +62,7 @@ func (t *Totals) count(u *NodeUpdate, by int) {
 				b.pendingUntil = p.terms.Until
 			}
 			unavailable := by * max(p.progress.Unavailable, toInt(u.UsesBudget)) // a node with a surge pod uses the budget
+			b.disrupted += by * toInt(p.facts.has(isDisrupted))
 			b.unavailable += unavailable
 			t.unavailable += unavailable
 		}
@@ -89,5 +95,5 @@ func (t *Totals) bucketOf(u *NodeUpdate) *bucket {
 
 // leavesIneligible reports whether the step deletes a pod from an ineligible node, and the policy can prevent that.
 func (u *NodeUpdate) leavesIneligible() bool {
-	return u.policy != nil && !u.policy.eligible && u.Limit != LimitNone
+	return u.policy != nil && !u.policy.eligible && u.Limit != LimitNone && u.Limit != LimitRepair
 }

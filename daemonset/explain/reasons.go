@@ -2,6 +2,7 @@ package explain
 
 import (
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/rollout"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
 
@@ -9,6 +10,12 @@ func createSentences(reason daemonset.Reason) (means, next string) {
 	switch reason {
 	case daemonset.MissingPod:
 		return "The node should run a pod, but has none.",
+			"The controller creates a pod now."
+	case daemonset.StablePod:
+		return "The node has no pod, and it is not its turn to update.",
+			"The controller creates a pod from the stable template now."
+	case daemonset.NewlyEligible:
+		return "Only the new pod template selects the node, and it is its turn to update.",
 			"The controller creates a pod now."
 	case daemonset.NoLivePod:
 		return "All pods on the node failed, succeeded or are terminating.",
@@ -139,18 +146,30 @@ func policySentences(reason daemonset.Reason) (means, next string) {
 	case daemonset.TooManyUnavailable:
 		return "The pod is outdated, and as many nodes are unavailable or updating as the rollout policy allows.",
 			"The node updates when pods on other nodes become available."
+	}
+	return stopSentences(reason)
+}
+
+func stopSentences(reason daemonset.Reason) (means, next string) {
+	switch reason {
+	case daemonset.UnreadableRecord:
+		return "The record of the rollout is invalid or has a newer version, so no node starts to update.",
+			"Upgrade the program, or remove the annotation " + daemonset.RecordAnnotation + " from the revision."
 	case daemonset.Reason(policy.NodeDown):
-		return "The pod is outdated, and the node was down before the update reached it. The update does not count the node.",
+		return "The pod is outdated, and the node was down before the update reached it.",
 			"The node updates when it is ready again."
 	case daemonset.Reason(policy.Paused):
 		return "The pod is outdated, and the rollout policy pauses the update.",
-			"To resume the update, remove the pause from the policy."
+			"To resume the update, remove the annotation " + policy.PausedAnnotation + ", or the field paused of the policy."
 	case daemonset.Reason(policy.OutsideWindow):
 		return "The pod is outdated, and the rollout policy allows updates only in a time window.",
 			"The node can update when the window opens."
 	case daemonset.Reason(policy.NoCanaryNodes):
 		return "The rollout policy selects canary nodes, but no eligible node has their labels, or all of them are down.",
 			"Label a node, or correct the node selector in the policy."
+	case daemonset.Reason(rollout.CanariesLost):
+		return "Too many canary nodes were removed, and the new pod template can be the cause.",
+			"Run kubectl rollout undo, or try again with kubectl rollout restart."
 	case daemonset.Reason(policy.TooManyFailed):
 		return "The update stopped, because too many updated pods failed or did not become ready in time.",
 			"Check the events and logs of these pods. Then correct the pod template, or run kubectl rollout undo."
@@ -199,6 +218,9 @@ func objectSentences(reason daemonset.Reason) (means, next string) {
 	case daemonset.DuplicateRevision:
 		return "Another revision contains the same pod template.",
 			"The controller deletes the duplicate and relabels its pods. The pods keep running."
+	case daemonset.RecordChanged:
+		return "The revision remembers how far the rollout is.",
+			"The controller writes this record before a node starts to update."
 	case daemonset.HistoryLimit:
 		return "The history is longer than revisionHistoryLimit, and no pod has this revision.",
 			"The controller deletes the revision now. A rollback to it is then impossible."

@@ -1,120 +1,88 @@
 package steer
 
 import (
-	"slices"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/internal/condition"
 )
 
-// The conditions in the status of a steered DaemonSet. Tools such as kstatus and kubectl wait follow the first two.
+// The conditions in the status of a steered DaemonSet, besides daemonset.RolledOut. Tools such as kstatus and kubectl wait follow the first two.
 const (
-	Reconciling appsv1.DaemonSetConditionType = "Reconciling" // the update is not complete; the reason is the phase
-	Stalled     appsv1.DaemonSetConditionType = "Stalled"     // the user must correct something; the reason is the phase
-	// Steered has the last complete revision as its reason, and the program that steers the DaemonSet as its message. They are in
-	// the status, because the program can write nothing else.
-	Steered appsv1.DaemonSetConditionType = "Steered"
+	Reconciling appsv1.DaemonSetConditionType = daemonset.Reconciling // the update is not complete; the reason is the phase
+	Stalled     appsv1.DaemonSetConditionType = daemonset.Stalled     // the user must correct something; the reason is the phase
+	// Steered has the last complete revision as its reason, and the program that steers the DaemonSet as its message.
+	Steered appsv1.DaemonSetConditionType = condition.Steered
+	// Recorded is Options.Record. If it is false, its message says which promises do not hold.
+	Recorded appsv1.DaemonSetConditionType = "Recorded"
 )
 
 // ProgramAnnotation selects the program that steers a DaemonSet, by its Options.Program. Users need it only if there are
 // several programs.
 const ProgramAnnotation = "daemonplan.dev/steered-by"
 
-// observeLimit is how long the DaemonSet controller can take to observe a change.
-const observeLimit = 30 * time.Second
-
 // IsSteered reports whether a program has steered the DaemonSet, and has not removed its conditions.
-func IsSteered(ds *appsv1.DaemonSet) bool {
-	return conditionOf(ds, Steered).Status == corev1.ConditionTrue
-}
+func IsSteered(ds *appsv1.DaemonSet) bool { return condition.IsTrue(ds, Steered) }
 
 // HandBack returns the decision for a DaemonSet without a rollout policy: its conditions become false.
 func HandBack(ds *appsv1.DaemonSet, now time.Time) Decision {
-	const reason, text = "HandedBack", "The rollout policy was removed. If the update strategy is still OnDelete, nothing deletes outdated pods now."
+	text := condition.Text{
+		Reason: "HandedBack", Since: now,
+		Message: "The rollout policy was removed. With the update strategy OnDelete, nothing deletes outdated pods now.",
+	}
+	if ds.Spec.UpdateStrategy.Type != appsv1.OnDeleteDaemonSetStrategyType {
+		text.Message = "The rollout policy was removed. The DaemonSet controller replaces outdated pods now."
+	}
 	return Decision{
 		Plan: daemonset.Plan{
 			DaemonSetRef: daemonset.Ref{Namespace: ds.Namespace, Name: ds.Name, UID: ds.UID},
-			Events:       []daemonset.Event{{Type: corev1.EventTypeNormal, Reason: reason, Note: text}},
+			Events:       []daemonset.Event{{Type: corev1.EventTypeNormal, Reason: text.Reason, Note: text.Message}},
 		},
 		Conditions: []appsv1.DaemonSetCondition{
-			newCondition(Reconciling, false, reason, text, now),
-			newCondition(Stalled, false, reason, text, now),
-			newCondition(Steered, false, reason, text, now),
+			text.As(Reconciling, false), text.As(Stalled, false), text.As(Steered, false), text.As(daemonset.RolledOut, false),
 		},
 	}
 }
 
-// report adds the conditions and an event if the phase or its message has changed.
-func (d *Decision) report(o daemonset.Objects, program string, now time.Time) {
-	ds := o.DaemonSet
-	if d.Phase == OtherProgram && (ds.Annotations[ProgramAnnotation] != "" || conditionOf(ds, Stalled).Reason == string(OtherProgram)) {
+// report adds the changed conditions, and an event if the phase or its message has changed.
+func (d *Decision) report(ds *appsv1.DaemonSet, o *Options, now time.Time) {
+	if d.Phase == OtherProgram && (ds.Annotations[ProgramAnnotation] != "" || condition.Of(ds, Stalled).Reason == string(OtherProgram)) {
 		return // the selected program reports its phase, or one of the two programs has reported the problem already
 	}
-	stalled, since := d.Phase.isProblem(), now
-	if old := conditionOf(ds, Reconciling); old.Reason == string(d.Phase) {
-		since = old.LastTransitionTime.Time
-	}
-	if limit := since.Add(observeLimit); d.Phase == SpecNotObserved && now.Before(limit) {
-		stalled, d.Plan.NextChange = false, limit
-	}
-	text := d.message(o, program)
-	conditions := d.conditions(ds, stalled, text, program, since)
-	isNew := func(c appsv1.DaemonSetCondition) bool {
-		return !equality.Semantic.DeepEqual(c, conditionOf(ds, c.Type))
-	}
-	if !slices.ContainsFunc(conditions, isNew) {
-		return
-	}
-	d.Conditions = conditions
-	if stalled {
-		d.Plan.Events = []daemonset.Event{{Type: corev1.EventTypeWarning, Reason: string(d.Phase), Note: text}}
-	} else if d.Phase != SpecNotObserved { // the controller needs a short time after each change of the spec
-		d.Plan.Events = []daemonset.Event{{Type: corev1.EventTypeNormal, Reason: string(d.Phase), Note: text}}
-	}
-}
-
-func (d *Decision) conditions(ds *appsv1.DaemonSet, stalled bool, text, program string, since time.Time) []appsv1.DaemonSetCondition { //nolint:revive // the status of a condition
-	list := []appsv1.DaemonSetCondition{
-		newCondition(Reconciling, d.Phase != Complete && !stalled, string(d.Phase), text, since),
-		newCondition(Stalled, stalled, string(d.Phase), text, since),
+	d.Conditions, d.Plan.Events = d.Plan.Rollout.Report(ds, now)
+	if d.Phase == SpecNotObserved && !d.Plan.Rollout.Stalled { // the controller needs a short time after each change of the spec
+		d.Plan.Events = nil
 	}
 	if d.Phase == OtherProgram {
-		return list
+		return
 	}
-	revision := "None" // the API server would keep the old value if it were empty
-	if IsSteered(ds) {
-		revision = conditionOf(ds, Steered).Reason
-	}
-	if complete, leftOut := d.countNodes(); d.Phase == Complete && complete > 0 && leftOut == 0 {
-		revision = d.Plan.Revision.Hash
-	}
-	return append(list, newCondition(Steered, true, revision, program, since))
-}
-
-func newCondition(t appsv1.DaemonSetConditionType, status bool, reason, message string, since time.Time) appsv1.DaemonSetCondition { //nolint:revive // the status of the condition
-	c := appsv1.DaemonSetCondition{Type: t, Status: corev1.ConditionFalse, Reason: reason, Message: message, LastTransitionTime: metav1.NewTime(since)}
-	if status {
-		c.Status = corev1.ConditionTrue
-	}
-	return c
-}
-
-// conditionOf returns a condition of the DaemonSet, or an empty one.
-func conditionOf(ds *appsv1.DaemonSet, t appsv1.DaemonSetConditionType) appsv1.DaemonSetCondition {
-	for _, c := range ds.Status.Conditions {
-		if c.Type == t {
-			return c
+	for _, c := range [...]appsv1.DaemonSetCondition{d.steered(ds, o.Program, now), recorded(o, now)} {
+		if !condition.IsSet(ds, c) {
+			d.Conditions = append(d.Conditions, c)
 		}
 	}
-	return appsv1.DaemonSetCondition{}
 }
 
-// isLastComplete reports whether all nodes had one of these revisions when the last update was complete.
-func isLastComplete(ds *appsv1.DaemonSet, hashes []string) bool {
-	return IsSteered(ds) && slices.Contains(hashes, conditionOf(ds, Steered).Reason)
+func (d *Decision) steered(ds *appsv1.DaemonSet, program string, now time.Time) appsv1.DaemonSetCondition {
+	text := condition.Text{Reason: condition.NoRevision, Message: program, Since: now}
+	if IsSteered(ds) {
+		text.Reason = condition.Of(ds, Steered).Reason
+	}
+	if r := d.Plan.Rollout; d.Phase == Complete && r.Updated > 0 && len(r.LeftOut) == 0 {
+		text.Reason = d.Plan.Revision.Hash
+	}
+	return text.As(Steered, true)
+}
+
+func recorded(o *Options, now time.Time) appsv1.DaemonSetCondition {
+	text := condition.Text{Reason: "Recorded", Message: "The current ControllerRevision has the record of the rollout.", Since: now}
+	if !o.Record {
+		text.Reason = "NoRecord"
+		text.Message = "Without a record, only the budget, the count of damaged nodes and the phase Complete are promised. " +
+			"The rollout can forget removed nodes, passed stages, used approvals and the way back. Allow the program to update controllerrevisions."
+	}
+	return text.As(Recorded, o.Record)
 }

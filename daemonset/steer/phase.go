@@ -1,11 +1,14 @@
 package steer
 
 import (
+	"fmt"
 	"slices"
+	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/internal/condition"
 	"github.com/daemonplan/daemonplan/rollout"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
@@ -15,69 +18,51 @@ type Phase string
 
 // The phases of an update.
 const (
-	Complete         Phase = "Complete"                      // all nodes have an available updated pod, except those that are left out
-	Updating         Phase = "Updating"                      // outdated pods are left, or updated pods are not available yet
-	CanaryIncomplete Phase = Phase(rollout.CanaryIncomplete) // the canaries update, and the other nodes wait
-	AwaitingApproval Phase = "AwaitingApproval"              // the canary is available; see policy.ApprovedAnnotation
-	PartitionReached Phase = Phase(rollout.PartitionReached) // the rollout policy keeps the other outdated pods
-	Paused           Phase = Phase(policy.Paused)            // the rollout policy pauses the update
-	OutsideWindow    Phase = Phase(policy.OutsideWindow)     // the time window of the rollout policy is closed
-	TooManyFailed    Phase = Phase(policy.TooManyFailed)     // the rollout policy stops the update, because updated pods fail
-	NoCanaryNodes    Phase = Phase(policy.NoCanaryNodes)     // no eligible node has the labels of the canary
+	Complete         Phase = Phase(rollout.Complete)          // all nodes have an available updated pod, except those that are left out
+	Updating         Phase = Phase(rollout.Updating)          // outdated pods are left, or updated pods are not available yet
+	CanaryIncomplete Phase = Phase(rollout.CanaryIncomplete)  // the canaries update, and the other nodes wait
+	AwaitingApproval Phase = Phase(rollout.AwaitingApproval)  // the canary is available; see policy.ApprovedAnnotation
+	PartitionReached Phase = Phase(rollout.PartitionReached)  // the rollout policy keeps the other outdated pods
+	Paused           Phase = Phase(policy.Paused)             // the rollout policy pauses the update
+	OutsideWindow    Phase = Phase(policy.OutsideWindow)      // the time window of the rollout policy is closed
+	TooManyFailed    Phase = Phase(policy.TooManyFailed)      // the rollout policy stops the update, because updated pods fail
+	NoCanaryNodes    Phase = Phase(policy.NoCanaryNodes)      // no eligible node has the labels of the canary
+	CanariesLost     Phase = Phase(rollout.CanariesLost)      // too many canary nodes were removed
+	NoEligibleNodes  Phase = Phase(daemonset.NoEligibleNodes) // the new template selects no node
 )
 
 // The problems that stop every update.
 const (
-	InvalidPolicy   Phase = Phase(daemonset.InvalidPolicy) // the rollout policy cannot be read
-	NotOnDelete     Phase = "NotOnDelete"                  // the DaemonSet controller updates the pods itself
-	SpecNotObserved Phase = "SpecNotObserved"              // the DaemonSet controller has not observed the latest spec
-	OtherProgram    Phase = "OtherProgram"                 // another program steers the DaemonSet, too; see ProgramAnnotation
+	InvalidPolicy    Phase = Phase(daemonset.InvalidPolicy)    // the rollout policy cannot be read
+	UnreadableRecord Phase = Phase(daemonset.UnreadableRecord) // the record of the rollout cannot be read
+	NotOnDelete      Phase = "NotOnDelete"                     // the DaemonSet controller updates the pods itself
+	SpecNotObserved  Phase = "SpecNotObserved"                 // the DaemonSet controller has not observed the latest spec
+	OtherProgram     Phase = "OtherProgram"                    // another program steers the DaemonSet, too; see ProgramAnnotation
 )
 
-// isProblem reports whether the user must correct something.
-func (p Phase) isProblem() bool {
-	return slices.Contains([]Phase{InvalidPolicy, NotOnDelete, SpecNotObserved, OtherProgram, TooManyFailed, NoCanaryNodes}, p)
-}
+// observeLimit is how long the DaemonSet controller can take to observe a change.
+const observeLimit = 30 * time.Second
 
-// problemOf returns the phase if no pod may be deleted, or an empty one.
-func problemOf(ds *appsv1.DaemonSet, plan daemonset.Plan, program string) Phase {
+// problemOf returns the phase if no pod may be deleted because of another program, or an empty one.
+func problemOf(ds *appsv1.DaemonSet, plan *daemonset.Plan, o *Options) Phase {
 	switch {
-	case program != "" && hasOtherProgram(ds, program):
+	case o.Program != "" && hasOtherProgram(ds, o.Program):
 		return OtherProgram
 	case ds.Spec.UpdateStrategy.Type != appsv1.OnDeleteDaemonSetStrategyType:
 		return NotOnDelete
-	case ds.Status.ObservedGeneration < ds.Generation:
-		return SpecNotObserved
-	case policyError(plan) != "":
-		return InvalidPolicy
-	case plan.Revision.Hash == "": // only the DaemonSet controller can create the revision of a template with unknown fields
+	case ds.Status.ObservedGeneration < ds.Generation, plan.Rollout == nil, o.Record && awaitsRevision(plan):
 		return SpecNotObserved
 	}
 	return ""
 }
 
-// phaseOf returns the phase of an update with this plan. After the end of an update, a pod that restarts or a new node does not
-// change the phase.
-func phaseOf(ds *appsv1.DaemonSet, plan daemonset.Plan) Phase {
-	wasComplete := isLastComplete(ds, append([]string{plan.Revision.Hash}, plan.EqualHashes...)) && conditionOf(ds, Reconciling).Reason == string(Complete)
-	phase := Complete
-	for i := range plan.Nodes {
-		n := &plan.Nodes[i]
-		outdated, available := podState(n)
-		isComplete := !outdated && (available || wasComplete)
-		if isComplete || n.Exempt || !n.Placement.Decision.ShouldRun() {
-			continue
-		}
-		switch reason := Phase(n.Reason); {
-		case slices.Contains([]Phase{CanaryIncomplete, Paused, OutsideWindow, TooManyFailed, NoCanaryNodes}, reason):
-			return reason
-		case reason != PartitionReached:
-			phase = Updating
-		case phase == Complete:
-			phase = PartitionReached
-		}
+// awaitsRevision reports whether the DaemonSet controller must still create, number or adopt the current revision.
+func awaitsRevision(plan *daemonset.Plan) bool {
+	writes := func(c daemonset.RevisionChange) bool { return c.Revision.Name == plan.Revision.Name && !c.OnlyRecord() }
+	claims := func(c daemonset.Claim) bool {
+		return c.Kind == daemonset.RevisionKind && c.Ref.Name == plan.Revision.Name
 	}
-	return phase
+	return slices.ContainsFunc(plan.Revisions, writes) || slices.ContainsFunc(plan.Claims, claims)
 }
 
 // hasOtherProgram reports whether another program steers the DaemonSet. If two programs have met, both stop until the user
@@ -86,25 +71,22 @@ func hasOtherProgram(ds *appsv1.DaemonSet, program string) bool {
 	if selected := ds.Annotations[ProgramAnnotation]; selected != "" {
 		return selected != program
 	}
-	return IsSteered(ds) && conditionOf(ds, Steered).Message != program || conditionOf(ds, Stalled).Reason == string(OtherProgram)
+	return IsSteered(ds) && condition.Of(ds, Steered).Message != program || condition.Of(ds, Stalled).Reason == string(OtherProgram)
 }
 
-// policyError returns why the rollout policy is invalid, or an empty text.
-func policyError(plan daemonset.Plan) string {
-	for _, w := range plan.Warnings {
-		if w.Reason == daemonset.InvalidPolicy {
-			return w.Detail
-		}
+// stop replaces the account of the rollout by a result of problemOf.
+func (d *Decision) stop(problem Phase, ds *appsv1.DaemonSet, program string, now time.Time) {
+	d.Plan.Rollout = &daemonset.Rollout{Account: rollout.Account{Phase: rollout.Phase(problem)}, Stalled: true, Message: map[Phase]string{
+		NotOnDelete:     "No pod is deleted, because the update strategy is not OnDelete. Set it to OnDelete, or remove the rollout policy.",
+		SpecNotObserved: "No pod is deleted, because the DaemonSet controller has not observed the last change. Check kube-controller-manager.",
+		OtherProgram: fmt.Sprintf("No pod is deleted, because two programs steer this DaemonSet: %s and %s. Stop one of them, and select the other one: "+
+			"kubectl annotate --overwrite --namespace %s daemonset/%s %s=NAME", condition.Of(ds, Steered).Message, program, ds.Namespace, ds.Name, ProgramAnnotation),
+	}[problem]}
+	since := now
+	if old := condition.Of(ds, Reconciling); old.Reason == string(problem) {
+		since = old.LastTransitionTime.Time
 	}
-	return ""
-}
-
-// podState reports whether the node has an outdated pod, and whether it has an available pod. Terminating pods do not count.
-func podState(n *daemonset.NodeReport) (outdated, available bool) {
-	for _, p := range n.Pods {
-		if p.State != daemonset.Terminating {
-			outdated, available = outdated || !p.Updated, available || p.Health == rollout.Available
-		}
+	if limit := since.Add(observeLimit); problem == SpecNotObserved && now.Before(limit) {
+		d.Plan.Rollout.Stalled, d.Plan.NextChange = false, limit
 	}
-	return outdated, available
 }

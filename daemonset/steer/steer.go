@@ -3,27 +3,19 @@
 //
 // Rollout policies work as in package daemonset, with three exceptions:
 //
-//   - New and repaired nodes get the new template at once, even while the update waits.
+//   - New and repaired nodes get the new template at once, even while the update waits. keepStable makes a policy invalid.
 //   - maxSurge has no effect.
 //   - Next requests no rollback, because a program that steers should not need the permission to change a template.
 package steer
 
 import (
-	"errors"
-	"maps"
-	"math"
 	"slices"
-	"strings"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
-	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset"
-	"github.com/daemonplan/daemonplan/placement"
 	"github.com/daemonplan/daemonplan/rollout"
-	"github.com/daemonplan/daemonplan/rollout/policy"
 )
 
 // Options configures Next.
@@ -32,151 +24,63 @@ type Options struct {
 	// Program is the name of the calling program, for example the namespace and name of its lease. Two programs with
 	// different names do not update the same DaemonSet. If the name is empty, Next does not check this.
 	Program string
+	// Record makes plans write the record of the rollout, for which the caller must be allowed to update ControllerRevisions.
+	// Without it, a rollout forgets removed nodes, passed stages and used approvals, and the condition Recorded says so.
+	Record bool
+}
+
+// PlanOptions returns the options for the plans that [Decide] takes.
+func (o Options) PlanOptions() daemonset.Options {
+	o.Plan.Steer, o.Plan.NoRecord = true, !o.Record
+	return o.Plan
 }
 
 // Decision is what to do next.
 type Decision struct {
 	Phase Phase // empty if Compute plans nothing, for example because the DaemonSet is being deleted
-	// Plan contains the pods to delete, the report on every node, and the time of the next change. If the phase or its
-	// message has changed, it also contains an event. A clusterapi.Driver can apply it.
+	// Plan contains the pods to delete, the record, the account of the rollout, the report on every node, and the time of the next
+	// change. If the phase or its message has changed, it also contains an event. A clusterapi.Driver can apply it.
 	Plan daemonset.Plan
 	// Conditions are the changed conditions of the status. The caller merges them by type.
 	Conditions []appsv1.DaemonSetCondition
 }
 
 // Next decides which outdated pods to delete next. The budget is spec.updateStrategy.rollingUpdate.maxUnavailable, which the
-// API server keeps for OnDelete. Next remembers nothing, because it reads the last phase from the status.
-//
-// Next computes the plan of a rolling update, and keeps only the deletes of outdated pods. It can call [daemonset.Compute] up
-// to four times. The error is that of Compute.
+// API server keeps for OnDelete. Next keeps no state between calls. The error is that of [daemonset.Compute].
 func Next(s daemonset.Snapshot, o Options) (Decision, error) {
-	ds := s.Objects.DaemonSet
-	plan, err := rollingUpdate(s, o.Plan)
+	plan, err := daemonset.Compute(s, o.PlanOptions())
 	if err != nil {
 		return Decision{}, err
 	}
+	return Decide(s.Objects.DaemonSet, plan, s.Now, o), nil
+}
+
+// Decide is [Next] for callers with a daemonset.Planner or a clusterapi.Driver. The plan must be made for this DaemonSet at this
+// time, with [Options.PlanOptions].
+func Decide(ds *appsv1.DaemonSet, plan daemonset.Plan, now time.Time, o Options) Decision {
 	d := Decision{Plan: daemonset.Plan{
 		DaemonSetRef: plan.DaemonSetRef, Owner: plan.Owner, Revision: plan.Revision, EqualHashes: plan.EqualHashes,
-		Nodes: plan.Nodes, Warnings: plan.Warnings, NextChange: plan.NextChange,
+		Nodes: plan.Nodes, Warnings: plan.Warnings, NextChange: plan.NextChange, Rollout: plan.Rollout,
 	}}
 	if plan.Reason != "" {
-		return d, nil
+		return d
 	}
-	if d.Phase = problemOf(ds, plan, o.Program); d.Phase == "" {
-		d.Phase, d.Plan.Deletes = phaseOf(ds, plan), plan.Deletes
-		if awaitsApproval(s, o.Plan, plan) {
-			d.Phase = AwaitingApproval
+	if problem := problemOf(ds, &plan, &o); problem != "" {
+		d.stop(problem, ds, o.Program, now)
+	} else {
+		d.Plan.Deletes = plan.Deletes
+		if i := slices.IndexFunc(plan.Revisions, daemonset.RevisionChange.OnlyRecord); i >= 0 {
+			d.Plan.Revisions = []daemonset.RevisionChange{plan.Revisions[i]}
 		}
 	}
-	d.report(s.Objects, o.Program, s.Now)
-	return d, nil
+	d.Phase = Phase(d.Plan.Rollout.Phase)
+	d.report(ds, &o, now)
+	return d
 }
 
-// rollingUpdate returns the plan of a rolling update without surge. It deletes only outdated pods, because the DaemonSet
-// controller deletes all others. Only maxUnavailable limits the number of deletes.
-func rollingUpdate(s daemonset.Snapshot, o daemonset.Options) (daemonset.Plan, error) {
-	ds := s.Objects.DaemonSet
-	if ds != nil {
-		s.Objects.DaemonSet = WithRollingUpdate(ds)
-		s.Objects.Pods = withoutFinishedPods(s.Objects.Pods)
-		o.Policy = steeringPolicy(o)
-	}
-	o.Burst, o.Steer = math.MaxInt32, true
-	plan, err := daemonset.Compute(s, o)
-	if err == nil && len(plan.Creates) > 0 {
-		s.Objects.Pods = withMissingPods(s, plan)
-		plan, err = daemonset.Compute(s, o)
-	}
-	var invalid *daemonset.InvalidError
-	if errors.As(err, &invalid) && strings.HasPrefix(invalid.Field, "daemonSet.spec.updateStrategy") {
-		// The API server does not check maxUnavailable for OnDelete, so the user must see the error.
-		ref := daemonset.Ref{Namespace: ds.Namespace, Name: ds.Name, UID: ds.UID}
-		warning := daemonset.Warning{Kind: daemonset.DaemonSetKind, Ref: ref, Reason: daemonset.InvalidPolicy, Detail: err.Error()}
-		return daemonset.Plan{DaemonSetRef: ref, Warnings: []daemonset.Warning{warning}}, nil
-	}
-	plan.Deletes = slices.DeleteFunc(plan.Deletes, func(d daemonset.PodDelete) bool {
-		return d.Reason != daemonset.Outdated && d.Reason != daemonset.OutdatedUnavailable
-	})
-	return plan, err
-}
-
-// WithRollingUpdate returns the DaemonSet for which Next computes a plan. It is updated without surge.
+// WithRollingUpdate returns the DaemonSet with the update strategy that steering follows. It has no surge.
 func WithRollingUpdate(ds *appsv1.DaemonSet) *appsv1.DaemonSet {
 	steered := *ds
-	steered.Spec.UpdateStrategy = appsv1.DaemonSetUpdateStrategy{Type: appsv1.RollingUpdateDaemonSetStrategyType}
-	if rolling := ds.Spec.UpdateStrategy.RollingUpdate; rolling != nil {
-		steered.Spec.UpdateStrategy.RollingUpdate = &appsv1.RollingUpdateDaemonSet{MaxUnavailable: rolling.MaxUnavailable}
-	}
+	steered.Spec.UpdateStrategy = rollout.WithoutSurge(ds.Spec.UpdateStrategy)
 	return &steered
-}
-
-// withoutFinishedPods returns the pods as if failed and succeeded ones were still starting. The DaemonSet controller replaces
-// them, but its backoff can take 15 minutes, and the update of other nodes must not wait for it.
-func withoutFinishedPods(pods []*corev1.Pod) []*corev1.Pod {
-	pods = slices.Clone(pods)
-	for i, pod := range pods {
-		if pod != nil && (pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded) && pod.DeletionTimestamp == nil {
-			starting := *pod
-			starting.Status.Phase = corev1.PodPending
-			pods[i] = &starting
-		}
-	}
-	return pods
-}
-
-// withMissingPods returns the pods together with those that the controller will create next. Without them, the update would
-// wait for the controller each time that a pod is missing.
-func withMissingPods(s daemonset.Snapshot, p daemonset.Plan) []*corev1.Pod {
-	pods := slices.Clone(s.Objects.Pods)
-	for _, create := range p.Creates {
-		pod := p.Pod(create)
-		pod.Name = "missing pod on " + create.Node
-		pod.CreationTimestamp = metav1.NewTime(s.Now)
-		pods = append(pods, pod)
-	}
-	return pods
-}
-
-// steeringPolicy changes the rollout policy in two ways. It leaves out ineligible nodes: an outdated pod can stay there after a
-// new taint, and would get no replacement. A rollback to the last complete revision waits neither for approval nor for bakeTime.
-func steeringPolicy(o daemonset.Options) func(*appsv1.DaemonSet) (rollout.Policy, error) {
-	return func(ds *appsv1.DaemonSet) (rollout.Policy, error) {
-		var p rollout.Policy
-		var err error
-		if o.Policy != nil {
-			p, err = o.Policy(ds)
-		}
-		p = rollout.All(p) // sets both functions
-		matcher := placement.NewMatcher(&ds.Spec.Template.Spec, o.Placement)
-		isProven := func(pod rollout.Pod) bool {
-			return pod.Updated && isLastComplete(ds, pod.Attempt.Hashes)
-		}
-		return rollout.Policy{Update: p.Update, Node: func(node *corev1.Node, pods []rollout.Pod, now time.Time) rollout.Terms {
-			if !matcher.Decide(node).ShouldRun() {
-				return rollout.Terms{Wait: rollout.Reason(daemonset.Misscheduled), Exempt: true}
-			}
-			terms := p.Node(node, pods, now)
-			terms.Pending = terms.Pending && !slices.ContainsFunc(pods, isProven)
-			return terms
-		}}, err
-	}
-}
-
-// awaitsApproval reports whether the update would continue on another node if the user approved the revision.
-func awaitsApproval(s daemonset.Snapshot, o daemonset.Options, plan daemonset.Plan) bool {
-	waits := func(n daemonset.NodeReport) bool {
-		return n.Reason == daemonset.CanaryIncomplete || n.Reason == daemonset.LowerRanksFirst
-	}
-	if !slices.ContainsFunc(plan.Nodes, waits) {
-		return false
-	}
-	ds := *s.Objects.DaemonSet
-	ds.Annotations = maps.Clone(ds.Annotations)
-	metav1.SetMetaDataAnnotation(&ds.ObjectMeta, policy.ApprovedAnnotation, plan.Revision.Hash)
-	s.Objects.DaemonSet = &ds
-	approved, err := rollingUpdate(s, o)
-	return err == nil && slices.ContainsFunc(approved.Nodes, func(n daemonset.NodeReport) bool {
-		before, _ := plan.Node(n.Name)
-		return waits(before) && !waits(n)
-	})
 }

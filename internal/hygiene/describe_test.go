@@ -16,7 +16,8 @@ import (
 // TestDescribeShowsEveryField checks that each field of a plan has an effect on its text, except for these fields.
 func TestDescribeShowsEveryField(t *testing.T) {
 	hidden := slices.DeleteFunc(hiddenFields(daemonset.Describe), func(path string) bool {
-		return strings.HasPrefix(path, "Nodes[].Placement.Findings[].Contention.") // the detail has the same facts
+		return strings.HasPrefix(path, "Rollout.") || // the golden files of users have no such line
+			strings.HasPrefix(path, "Nodes[].Placement.Findings[].Contention.") // the detail has the same facts
 	})
 	require.Equal(t, []string{
 		// The text shows only the names of objects. Pods are in the namespace of their DaemonSet.
@@ -25,6 +26,7 @@ func TestDescribeShowsEveryField(t *testing.T) {
 		"Claims[].Ref.UID",
 		"Relabels[].Pod.Namespace",
 		"Relabels[].Pod.UID",
+		"Creates[].Stable", // only for another plan
 		"Deletes[].Pod.Namespace",
 		"Deletes[].Pod.UID",
 		"Failures[].Owner",

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -24,6 +25,8 @@ const (
 	Annotation = "daemonplan.dev/rollout-policy"
 	// ApprovedAnnotation contains the revisions that users have approved, separated by commas. See [Approval].
 	ApprovedAnnotation = "daemonplan.dev/approved-revision"
+	// PausedAnnotation pauses the updates of a DaemonSet while it is "true", whatever the policy says. See [Pause].
+	PausedAnnotation = "daemonplan.dev/paused"
 )
 
 // Manual is the value of Spec.Approval with an effect.
@@ -43,6 +46,7 @@ type Spec struct {
 	Approval       string              `json:"approval,omitempty"` // empty or Manual, for canary and waves; see ApprovedAnnotation
 	Window         *Window             `json:"window,omitempty"`   // see During
 	MaxFailed      *FailureSpec        `json:"maxFailed,omitempty"`
+	KeepStable     bool                `json:"keepStable,omitempty"` // see KeepStable
 }
 
 // GroupSpec describes [PerGroup].
@@ -89,12 +93,12 @@ func Parse(data []byte) (s Spec, err error) {
 }
 
 // FromAnnotation returns a value for Options.Policy of package daemonset. Each DaemonSet has its [Spec] in the annotation
-// with this key. DaemonSets without the annotation have no policy.
+// with this key. DaemonSets without the annotation have no policy, unless [PausedAnnotation] pauses them.
 func FromAnnotation(key string) func(*appsv1.DaemonSet) (rollout.Policy, error) {
 	return func(ds *appsv1.DaemonSet) (rollout.Policy, error) {
 		text := ds.Annotations[key]
 		if text == "" {
-			return rollout.Policy{}, nil
+			return Spec{}.Policy(ds)
 		}
 		s, err := Parse([]byte(text))
 		if err != nil {
@@ -105,20 +109,23 @@ func FromAnnotation(key string) func(*appsv1.DaemonSet) (rollout.Policy, error) 
 }
 
 // ForAll returns a value for Options.Policy of package daemonset that applies the same policies to every DaemonSet.
+// [PausedAnnotation] applies too.
 func ForAll(policies ...rollout.Policy) func(*appsv1.DaemonSet) (rollout.Policy, error) {
-	return func(*appsv1.DaemonSet) (rollout.Policy, error) { return rollout.All(policies...), nil }
+	return func(ds *appsv1.DaemonSet) (rollout.Policy, error) {
+		var b builder
+		if ds != nil {
+			b.addPause(ds)
+		}
+		return rollout.All(append(b.policies, policies...)...), b.err
+	}
 }
 
 // Policy returns the policy that the Spec describes. An error names the invalid field. The method is a value for
 // Options.Policy of package daemonset, which applies the Spec to every DaemonSet.
 func (s Spec) Policy(ds *appsv1.DaemonSet) (rollout.Policy, error) {
 	var b builder
-	if s.Paused {
-		b.add(Pause())
-	}
-	if s.SkipDownNodes {
-		b.add(SkipDown())
-	}
+	b.addPause(ds)
+	b.addSwitches(&s)
 	b.addScaled("partition", s.Partition, 0, Partition)
 	b.addScaled("maxUnavailable", s.MaxUnavailable, 1, MaxUnavailable)
 	if g := s.PerGroup; g != nil {
@@ -155,11 +162,39 @@ func (b *builder) check(valid bool, problem string, args ...any) { //nolint:revi
 	}
 }
 
+// addPause reads PausedAnnotation. An unknown value is an error, which also stops the update.
+func (b *builder) addPause(ds *appsv1.DaemonSet) {
+	text, ok := ds.Annotations[PausedAnnotation]
+	if !ok {
+		return
+	}
+	paused, err := strconv.ParseBool(text)
+	b.check(err == nil, "the annotation %s must be true or false", PausedAnnotation)
+	if paused {
+		b.add(Pause())
+	}
+}
+
+func (b *builder) addSwitches(s *Spec) {
+	if s.Paused {
+		b.add(Pause())
+	}
+	if s.SkipDownNodes {
+		b.add(SkipDown())
+	}
+	if s.KeepStable {
+		b.add(KeepStable())
+	}
+}
+
 // addOrder adds canary, waves, bakeTime and approval.
 func (b *builder) addOrder(s *Spec, approved []string) {
 	if c := s.Canary; c != nil {
 		b.check((c.Nodes != nil) != (len(c.NodeSelector) > 0), "canary: needs either nodes or nodeSelector")
-		b.addScaled("canary.nodes", c.Nodes, 1, Canary)
+		if c.Nodes != nil {
+			b.checkScaled("canary.nodes", c.Nodes, 1)
+			b.add(scaledCanary(*c.Nodes))
+		}
 		if len(c.NodeSelector) > 0 {
 			b.add(CanaryNodes(labels.SelectorFromSet(c.NodeSelector)))
 		}
@@ -189,11 +224,15 @@ func (b *builder) addScaled(field string, nodes *intstr.IntOrString, least int, 
 	if nodes == nil {
 		return
 	}
+	b.checkScaled(field, nodes, least)
+	b.add(paced(func(p rollout.Progress, now time.Time) rollout.Pace {
+		n, _ := rollout.Scale(nodes, 0, p.Desired) // the error is checked above
+		return policy(n).Update(p, now)
+	}))
+}
+
+func (b *builder) checkScaled(field string, nodes *intstr.IntOrString, least int) {
 	n, err := rollout.Scale(nodes, 0, 100)
 	b.check(err == nil, "%s: %v", field, err)
 	b.check(n >= least, "%s: must be at least %d", field, least)
-	b.add(rollout.Policy{Update: func(p rollout.Progress, now time.Time) rollout.Pace {
-		n, _ := rollout.Scale(nodes, 0, p.Desired) // the error is checked above
-		return policy(n).Update(p, now)
-	}})
 }

@@ -20,16 +20,20 @@ type Window struct {
 	TimeZone string   `json:"timeZone,omitempty"` // such as Europe/Berlin; empty means UTC
 }
 
-// During lets nodes start to update only in a time window. It needs the time zone database of the system, or the package
+// During lets nodes start to update only in a time window. On the way back, unready pods do not wait for it.
+// During needs the time zone database of the system, or the package
 // time/tzdata in the program.
 func During(w Window) (rollout.Policy, error) {
 	s, err := w.parse()
-	return rollout.Policy{Update: func(_ rollout.Progress, now time.Time) rollout.Pace {
+	return paced(func(p rollout.Progress, now time.Time) rollout.Pace {
 		if s.isOpen(now) {
 			return rollout.Pace{Until: s.nextChange(now)}
 		}
+		if p.Attempt.IsWayBack() {
+			return rollout.Pace{OnlyRepairs: OutsideWindow, Until: s.nextChange(now)}
+		}
 		return rollout.Pace{Partition: rollout.AllNodes, Reason: OutsideWindow, Until: s.nextChange(now)}
-	}}, err
+	}), err
 }
 
 // schedule is a parsed Window.

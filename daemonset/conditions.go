@@ -1,0 +1,85 @@
+package daemonset
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/daemonplan/daemonplan/daemonset/internal/condition"
+	"github.com/daemonplan/daemonplan/rollout"
+)
+
+// The conditions of a DaemonSet with a rollout policy. Tools such as kstatus follow the first two.
+const (
+	Reconciling appsv1.DaemonSetConditionType = "Reconciling" // the update is not complete; the reason is the phase
+	Stalled     appsv1.DaemonSetConditionType = "Stalled"     // the user must correct something; the reason is the phase
+	// RolledOut is true in the phase Complete. Its reason then names the generation, as in "Generation7", so that scripts can
+	// tell it from a condition that a stopped program left behind.
+	RolledOut appsv1.DaemonSetConditionType = "RolledOut"
+)
+
+// Report returns the conditions that show the rollout, or nil if the DaemonSet has them already. Callers merge them by type.
+// If the phase or its message has changed, Report also returns an event.
+//
+// After the end of an update, a new node or a pod that restarts does not change the conditions, unless the node needs help.
+// If the rollout is nil, the conditions of an earlier policy become false, unless a program steers the DaemonSet.
+func (r *Rollout) Report(ds *appsv1.DaemonSet, now time.Time) ([]appsv1.DaemonSetCondition, []Event) {
+	if r == nil {
+		return withoutPolicy(ds, now), nil
+	}
+	if r.onlyStartsPods() && condition.Of(ds, RolledOut).Reason == generationReason(ds) {
+		return nil, nil
+	}
+	conditions := r.conditions(ds, now)
+	isNew := func(c appsv1.DaemonSetCondition) bool { return !condition.IsSet(ds, c) }
+	if !slices.ContainsFunc(conditions, isNew) {
+		return nil, nil
+	}
+	if !slices.ContainsFunc(conditions[:2], isNew) { // only the generation has changed
+		return conditions, nil
+	}
+	event := Event{Type: corev1.EventTypeNormal, Reason: string(r.Phase), Note: r.Message}
+	if r.Stalled {
+		event.Type = corev1.EventTypeWarning
+	}
+	return conditions, []Event{event}
+}
+
+func (r *Rollout) onlyStartsPods() bool {
+	return r.Phase == rollout.Updating && r.Outdated == 0 && len(r.NeedHelp) == 0 && r.Updated > 0
+}
+
+func (r *Rollout) conditions(ds *appsv1.DaemonSet, now time.Time) []appsv1.DaemonSetCondition {
+	text := condition.Text{Reason: string(r.Phase), Message: r.Message, Since: now}
+	if old := condition.Of(ds, Reconciling); old.Reason == text.Reason {
+		text.Since = old.LastTransitionTime.Time
+	}
+	complete := r.Phase == rollout.Complete
+	rolledOut := text.As(RolledOut, complete)
+	if complete {
+		rolledOut.Reason = generationReason(ds)
+	}
+	return []appsv1.DaemonSetCondition{text.As(Reconciling, !complete && !r.Stalled), text.As(Stalled, r.Stalled), rolledOut}
+}
+
+func generationReason(ds *appsv1.DaemonSet) string { return fmt.Sprint("Generation", ds.Generation) }
+
+func withoutPolicy(ds *appsv1.DaemonSet, now time.Time) []appsv1.DaemonSetCondition {
+	shown := condition.IsTrue(ds, Reconciling) || condition.IsTrue(ds, Stalled) || condition.IsTrue(ds, RolledOut)
+	if !shown || condition.Of(ds, RolledOut).Type == "" || condition.IsTrue(ds, condition.Steered) {
+		return nil
+	}
+	text := condition.Text{Reason: "NoPolicy", Message: "No rollout policy applies.", Since: now}
+	return []appsv1.DaemonSetCondition{text.As(Reconciling, false), text.As(Stalled, false), text.As(RolledOut, false)}
+}
+
+// lastSteered returns the hash of the last revision that a program has steered to its end; empty if there is none.
+func lastSteered(ds *appsv1.DaemonSet) string {
+	if c := condition.Of(ds, condition.Steered); c.Status == corev1.ConditionTrue && c.Reason != condition.NoRevision {
+		return c.Reason
+	}
+	return ""
+}

@@ -1,0 +1,53 @@
+// Package condition reads and builds the conditions of a DaemonSet.
+package condition
+
+import (
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+const (
+	// Steered is the condition that package steer documents.
+	Steered appsv1.DaemonSetConditionType = "Steered"
+	// NoRevision is its reason before an update is complete. The API server would keep the old reason instead of an empty one.
+	NoRevision = "None"
+)
+
+// Of returns a condition of the DaemonSet, or an empty one.
+func Of(ds *appsv1.DaemonSet, t appsv1.DaemonSetConditionType) appsv1.DaemonSetCondition {
+	for _, c := range ds.Status.Conditions {
+		if c.Type == t {
+			return c
+		}
+	}
+	return appsv1.DaemonSetCondition{}
+}
+
+// IsTrue reports whether the DaemonSet has the condition with the status True.
+func IsTrue(ds *appsv1.DaemonSet, t appsv1.DaemonSetConditionType) bool {
+	return Of(ds, t).Status == corev1.ConditionTrue
+}
+
+// IsSet reports whether the DaemonSet has this condition, with any time.
+func IsSet(ds *appsv1.DaemonSet, c appsv1.DaemonSetCondition) bool {
+	old := Of(ds, c.Type)
+	return old.Status == c.Status && old.Reason == c.Reason && old.Message == c.Message
+}
+
+// Text is a condition without its type and status.
+type Text struct {
+	Reason, Message string
+	Since           time.Time
+}
+
+// As returns the condition.
+func (t Text) As(kind appsv1.DaemonSetConditionType, status bool) appsv1.DaemonSetCondition { //nolint:revive // the status of the condition
+	c := appsv1.DaemonSetCondition{Type: kind, Status: corev1.ConditionFalse, Reason: t.Reason, Message: t.Message, LastTransitionTime: metav1.NewTime(t.Since)}
+	if status {
+		c.Status = corev1.ConditionTrue
+	}
+	return c
+}

@@ -1,0 +1,100 @@
+package rollout
+
+import (
+	"cmp"
+	"slices"
+)
+
+// Phase says how far an update is. If the update waits for one of these reasons, the reason is the phase: CanaryIncomplete,
+// CanariesLost, NoCanaryNodes, PartitionReached, Paused, OutsideWindow and TooManyFailed.
+type Phase string
+
+// The phases that are no reason of a node.
+const (
+	Complete         Phase = "Complete"         // all nodes have an available updated pod, except those that are left out
+	Updating         Phase = "Updating"         // outdated pods are left, or updated pods are not available yet
+	AwaitingApproval Phase = "AwaitingApproval" // the first stage needs only the approval
+)
+
+// Account says how far an attempt is.
+type Account struct {
+	Phase   Phase  `json:"phase"`
+	Reason  Reason `json:"reason,omitempty"`  // why the next outdated nodes wait; empty if none waits for other nodes or the pace
+	WayBack bool   `json:"wayBack,omitempty"` // see Attempt.IsWayBack
+	Stage   int    `json:"stage,omitempty"`   // the open stage, from 1; zero if none is open
+	Stages  int    `json:"stages,omitempty"`  // the number of stages
+
+	Members    int `json:"members,omitempty"` // of the open stage
+	Baked      int `json:"baked,omitempty"`   // members on which the update is complete
+	Updated    int `json:"updated"`           // working nodes with an available updated pod
+	Incomplete int `json:"incomplete"`        // nodes for which the update waits
+	Outdated   int `json:"outdated"`          // nodes on which the update has not started
+	Failed     int `json:"failed,omitempty"`  // failing nodes, and those that the record remembers
+
+	LeftOut  []string `json:"leftOut,omitempty"`  // nodes without an available updated pod for which the update does not wait
+	NeedHelp []string `json:"needHelp,omitempty"` // nodes that fail, are down or get no pod, and are not left out
+}
+
+// Account returns the state of in.Attempt, which must not be nil. Callers call it after Select.
+func (t *Totals) Account(in *Input) Account {
+	a := in.Attempt
+	account := Account{
+		Reason: t.firstWait(), WayBack: a.IsWayBack(), Stages: len(a.Rules.Stages),
+		Members: t.nodes[isMember], Baked: t.nodes[isBaked], Updated: t.nodes[isUpdated], Incomplete: t.nodes[isIncomplete],
+		Outdated: t.progress.Outdated, Failed: len(a.Record.Failed) + t.nodes[failsNewly],
+		LeftOut: t.leftOut.sorted(), NeedHelp: t.needHelp.sorted(),
+	}
+	if a.openStage() != nil {
+		account.Stage = a.Record.Passed + 1
+	}
+	account.Phase = t.phase(a, account.Reason)
+	return account
+}
+
+// firstWait returns the reason of the waiting nodes that would update next.
+func (t *Totals) firstWait() Reason {
+	var inTurn, later Reason
+	for _, b := range t.buckets {
+		for limit, reason := range b.waits {
+			if Limit(limit) == LimitTurn || Limit(limit) == LimitEarly {
+				later = cmp.Or(later, reason)
+			} else {
+				inTurn = cmp.Or(inTurn, reason)
+			}
+		}
+	}
+	return cmp.Or(inTurn, later)
+}
+
+func (t *Totals) phase(a *Attempt, wait Reason) Phase {
+	switch {
+	case t.isComplete():
+		return Complete
+	case slices.Contains([]Reason{Paused, OutsideWindow, TooManyFailed}, wait):
+		return Phase(wait)
+	case len(a.Record.Failed) > 0:
+		return Phase(TooManyFailed)
+	case wait == PartitionReached && t.selected == 0 && t.nodes[isDisrupted] == 0:
+		return Phase(wait)
+	case a.openStage() != nil && t.progress.Outdated > 0:
+		return cmp.Or(t.stagePhase(a), Updating)
+	}
+	return t.phaseWithoutStage(a, wait)
+}
+
+// isComplete is false if all nodes are left out.
+func (t *Totals) isComplete() bool {
+	return t.nodes[isIncomplete] == 0 && t.selected == 0 && (t.nodes[isUpdated] > 0 || t.nodes[isLeftOut] == 0)
+}
+
+// phaseWithoutStage also covers policies that order the nodes with a Pace.
+func (t *Totals) phaseWithoutStage(a *Attempt, wait Reason) Phase {
+	waitsForFirstNodes := wait == CanaryIncomplete || wait == LowerRanksFirst
+	switch {
+	case waitsForFirstNodes && t.selected == 0 && t.nodes[isDisrupted] == 0 && !a.IsApproved(a.Rules.Approval):
+		return AwaitingApproval
+	case wait == CanaryIncomplete || wait == NoCanaryNodes:
+		return Phase(wait)
+	}
+	return Updating
+}

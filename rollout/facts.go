@@ -1,0 +1,173 @@
+package rollout
+
+import (
+	"maps"
+	"math/bits"
+	"slices"
+	"time"
+)
+
+// fact is a statement about one node in an attempt. Totals counts the nodes of each fact, so that a plan need not visit them.
+type fact uint8
+
+const (
+	// Facts about the whole update.
+	isCounted    fact = iota // the node belongs to the majority that a stable revision needs
+	isUpdated                // the node works, and has an available updated pod and no other
+	isOutdated               // the node works and is eligible, but the update has not replaced its pod
+	isIncomplete             // the update waits for the node
+	isLeftOut                // the update is not complete on the node, and does not wait for it
+	isReached                // see nodeState.reached
+	isDisrupted              // the node is reached and not complete
+	isBroken                 // see nodeState.broken
+	isFailing                // see nodeState.failing
+	needsHelp                // the update waits for the node, which fails, is down or gets no pod
+
+	// Facts about the record.
+	failsNewly  // the node fails, and is not in Record.Failed
+	isRecovered // the node is in Record.Failed, and works again
+	isEarly     // the node is in Record.Early, and has no pod yet
+	isChosen    // the node is in Record.Chosen
+
+	// Facts about the open stage.
+	isNew           // the node joined after the stage opened
+	isNeeded        // a stage with a large enough number waits until the node is a member
+	isSpare         // the node can be chosen, and is not
+	isReachedSpare  // the same, and the node is reached
+	isUnfit         // the node is chosen, and can no longer be a member
+	isMember        // the node belongs to the stage
+	isUnstarted     // the member is not reached
+	runsNewTemplate // the member has or gets an updated pod
+	isBaked         // the member is updated, and Terms.Pending is false
+	isAwaited       // the stage waits for the member
+	isBaking        // the same, but only until Terms.Until
+
+	numFacts
+)
+
+// facts is a set of facts.
+type facts uint32
+
+func (f facts) has(x fact) bool { return f&(1<<x) != 0 }
+
+func (f *facts) set(x fact, isTrue bool) { *f |= facts(toInt(isTrue)) << x }
+
+func (s *nodeState) facts() facts {
+	var f facts
+	complete, takesPart, counted := s.isComplete(), s.takesPart(), s.isCounted()
+	f.set(isCounted, counted)
+	f.set(isUpdated, complete && s.updated != nil)
+	f.set(isOutdated, s.works() && s.Eligible && (s.outdated != nil || s.Missing && !s.turn))
+	f.set(isIncomplete, takesPart && !complete)
+	f.set(isLeftOut, counted && !takesPart && !complete)
+	f.set(isReached, s.reached)
+	f.set(isDisrupted, s.reached && !complete)
+	s.addFailureFacts(&f)
+	if stage := s.attempt.openStage(); stage != nil {
+		s.addStageFacts(&f, stage)
+	}
+	return f
+}
+
+// isCounted includes nodes that are down without a pod, unless they are still joining the cluster.
+func (s *nodeState) isCounted() bool {
+	if s.Object == nil || s.Role == Removed {
+		return false
+	}
+	return s.Eligible || len(s.Pods) > 0 || s.outage != nil && !s.Object.CreationTimestamp.After(s.attempt.Record.Opened)
+}
+
+func (s *nodeState) addFailureFacts(f *facts) {
+	r := &s.attempt.Record
+	failed := inSet(r.Failed, s.digest)
+	f.set(isBroken, s.broken)
+	f.set(isFailing, s.failing)
+	f.set(needsHelp, s.failing || f.has(isIncomplete) && (s.outage != nil || !s.Eligible))
+	f.set(failsNewly, s.failing && !failed)
+	f.set(isRecovered, failed && f.has(isUpdated) && !s.failing)
+	f.set(isEarly, inSet(r.Early, s.digest) && s.updated == nil && s.outdated == nil)
+}
+
+func (s *nodeState) addStageFacts(f *facts, stage *Stage) {
+	f.set(isNew, s.Object != nil && s.Object.CreationTimestamp.After(s.attempt.Record.Opened))
+	if stage.Selector == nil {
+		s.addChoiceFacts(f)
+	}
+	if s.takesPart() && s.belongsTo(stage) {
+		s.addMemberFacts(f, stage)
+	}
+}
+
+func (s *nodeState) addMemberFacts(f *facts, stage *Stage) {
+	baked := f.has(isUpdated) && !s.terms.Pending
+	joinedUpdated := stage.Selector != nil && f.has(isNew) && s.outdated == nil
+	f.set(isMember, true)
+	f.set(isUnstarted, !s.reached)
+	f.set(runsNewTemplate, s.Role != Removed)
+	f.set(isBaked, baked)
+	f.set(isAwaited, !baked && !joinedUpdated && !s.isRemoved())
+	f.set(isBaking, f.has(isAwaited) && f.has(isUpdated) && !s.terms.Until.IsZero())
+}
+
+func (s *nodeState) addChoiceFacts(f *facts) {
+	// A node that only loses its pod is no test of the new template.
+	needed := s.takesPart() && (s.Role != Removed || s.desired == 0)
+	fit := needed && (s.reached || s.canStart())
+	f.set(isChosen, s.chosen)
+	f.set(isNeeded, needed)
+	f.set(isSpare, fit && !s.chosen)
+	f.set(isReachedSpare, f.has(isSpare) && s.reached)
+	f.set(isUnfit, !fit && s.chosen)
+}
+
+// canStart reports whether an update of the node would tell something about the new template.
+func (s *nodeState) canStart() bool {
+	if s.terms.Wait != "" || s.ShuttingDown || s.SurgeFit == DoesNotFit || s.unreachable() {
+		return false
+	}
+	if s.outage == nil {
+		return true
+	}
+	if s.outdated == nil { // a chosen node is being repaired
+		return s.chosen
+	}
+	return s.broken && !s.isStable(s.outdated)
+}
+
+// evidence adds up the facts of all nodes.
+type evidence struct {
+	nodes             [numFacts]int
+	leftOut, needHelp names
+	bakedAt           time.Time // when the last baking member is complete; Totals.Remove does not change it
+}
+
+func (e *evidence) count(p *policyResult, by int) {
+	for rest := uint32(p.facts); rest != 0; rest &= rest - 1 {
+		e.nodes[bits.TrailingZeros32(rest)] += by
+	}
+	if p.facts.has(isLeftOut) {
+		e.leftOut.count(p.name, by)
+	}
+	if p.facts.has(needsHelp) {
+		e.needHelp.count(p.name, by)
+	}
+	if p.facts.has(isBaking) && p.terms.Until.After(e.bakedAt) {
+		e.bakedAt = p.terms.Until
+	}
+}
+
+// names is a set of node names.
+type names map[string]bool
+
+func (n *names) count(name string, by int) {
+	switch {
+	case by < 0:
+		delete(*n, name)
+	case *n == nil:
+		*n = names{name: true}
+	default:
+		(*n)[name] = true
+	}
+}
+
+func (n *names) sorted() []string { return slices.Sorted(maps.Keys(*n)) }

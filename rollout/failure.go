@@ -1,0 +1,79 @@
+package rollout
+
+import (
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+)
+
+// ReadyChanged returns when the pod became ready or not ready. Without a Ready condition, it is the creation time.
+func ReadyChanged(pod *corev1.Pod) time.Time {
+	for i := range pod.Status.Conditions {
+		if c := &pod.Status.Conditions[i]; c.Type == corev1.PodReady {
+			return c.LastTransitionTime.Time
+		}
+	}
+	return pod.CreationTimestamp.Time
+}
+
+// BrokenAt returns from when a pod that is not ready counts as broken. The time is zero if the pod has failed, or if one of its
+// containers cannot start or has restarted twice.
+func BrokenAt(pod *corev1.Pod, deadline time.Duration) time.Time {
+	if restarts, cannotStart := containerProblems(pod); restarts > 1 || cannotStart || pod.Status.Phase == corev1.PodFailed {
+		return time.Time{}
+	}
+	return ReadyChanged(pod).Add(deadline)
+}
+
+// recoveredAt returns from when a ready pod no longer counts as crashing: after one deadline for each restart. The time is zero
+// if the pod has restarted at most once.
+func recoveredAt(pod *corev1.Pod, deadline time.Duration) time.Time {
+	const longest = 100 * 365 * 24 * time.Hour // prevents an overflow
+	restarts, _ := containerProblems(pod)
+	if restarts < 2 {
+		return time.Time{}
+	}
+	count := time.Duration(restarts)
+	return ReadyChanged(pod).Add(count * min(deadline, longest/count))
+}
+
+// containerProblems returns the most restarts of one container, and whether a container waits because of an error.
+func containerProblems(pod *corev1.Pod) (restarts int32, cannotStart bool) {
+	for _, containers := range [...][]corev1.ContainerStatus{pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses} {
+		for i := range containers {
+			restarts = max(restarts, containers[i].RestartCount)
+			if w := containers[i].State.Waiting; w != nil && w.Reason != "" && w.Reason != "ContainerCreating" && w.Reason != "PodInitializing" {
+				cannotStart = true
+			}
+		}
+	}
+	return restarts, cannotStart
+}
+
+// Outage returns the Ready condition of a node that is down. It returns nil if the node is ready, is nil or has no such condition.
+func Outage(node *corev1.Node) *corev1.NodeCondition {
+	if node == nil {
+		return nil
+	}
+	for i := range node.Status.Conditions {
+		if c := &node.Status.Conditions[i]; c.Type == corev1.NodeReady && c.Status != corev1.ConditionTrue {
+			return c
+		}
+	}
+	return nil
+}
+
+// ChangedBy reports whether an update had created or deleted the pod by the given time.
+func (p Pod) ChangedBy(t time.Time) bool {
+	if p.Updated && !p.Object.CreationTimestamp.After(t) {
+		return true
+	}
+	if !p.Terminating {
+		return false
+	}
+	deleted := p.Object.DeletionTimestamp.Time // the end of the grace period
+	if grace := p.Object.DeletionGracePeriodSeconds; grace != nil {
+		deleted = deleted.Add(-time.Duration(*grace) * time.Second)
+	}
+	return !deleted.After(t)
+}

@@ -1,0 +1,112 @@
+package policy
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/util/intstr"
+
+	"github.com/daemonplan/daemonplan/rollout"
+)
+
+// staged returns a policy with stages. The fallback gives the pace where the stages do not apply.
+func staged(stages []*rollout.Stage, fallback func(rollout.Progress) rollout.Pace) rollout.Policy {
+	p := paced(func(p rollout.Progress, _ time.Time) rollout.Pace {
+		if p.Attempt.IsWayBack() || p.Attempt != nil && len(stages) > 0 && slices.Contains(p.Attempt.Rules.Stages, stages[0]) {
+			return rollout.Pace{}
+		}
+		return fallback(p)
+	})
+	p.Rules.Stages = stages
+	return p
+}
+
+// Canary updates the given number of nodes first. The other nodes wait until the update is complete on these.
+func Canary(nodes int) rollout.Policy {
+	if nodes <= 0 {
+		return always(rollout.Pace{})
+	}
+	return scaledCanary(intstr.FromInt32(int32(min(nodes, math.MaxInt32))))
+}
+
+func scaledCanary(nodes intstr.IntOrString) rollout.Policy {
+	return staged([]*rollout.Stage{{Nodes: nodes, Canary: true}}, func(p rollout.Progress) rollout.Pace {
+		n, _ := rollout.Scale(&nodes, 0, p.Desired) // the callers check the number
+		return rollout.Pace{Canary: n}
+	})
+}
+
+// CanaryNodes updates the selected nodes first. The other nodes wait until the update is complete on these. If the selector
+// matches no node, or [SkipDown] leaves out all of them, the update does not start.
+func CanaryNodes(selector labels.Selector) rollout.Policy {
+	p := staged([]*rollout.Stage{{Selector: selector, Canary: true}}, func(p rollout.Progress) rollout.Pace {
+		if p.Canaries == 0 {
+			return rollout.Pace{Partition: rollout.AllNodes, Reason: NoCanaryNodes}
+		}
+		return rollout.Pace{InOrder: true}
+	})
+	p.Node = func(node *corev1.Node, _ []rollout.Pod, _ time.Time) rollout.Terms {
+		if selector.Matches(labels.Set(node.Labels)) {
+			return rollout.Terms{Rank: -1_000_000} // below zero also after All has added the rank of a wave
+		}
+		return rollout.Terms{}
+	}
+	return p
+}
+
+// Waves updates the nodes of the first selector first, then those of the second selector and so on, and all others last.
+// Each wave waits until the update is complete on the nodes before it. Without a canary, the first wave must have a node.
+func Waves(selectors ...labels.Selector) rollout.Policy {
+	stages := make([]*rollout.Stage, len(selectors))
+	for i, selector := range selectors {
+		stages[i] = &rollout.Stage{Selector: selector}
+	}
+	p := staged(stages, func(rollout.Progress) rollout.Pace { return rollout.Pace{InOrder: true} })
+	p.Node = func(node *corev1.Node, _ []rollout.Pod, _ time.Time) rollout.Terms {
+		wave := slices.IndexFunc(selectors, func(s labels.Selector) bool { return s.Matches(labels.Set(node.Labels)) })
+		if wave < 0 {
+			wave = len(selectors)
+		}
+		return rollout.Terms{Rank: wave}
+	}
+	return p
+}
+
+// Bake delays the end of the update on each node until the updated pod has been ready for some time. Canaries and waves
+// then take longer.
+func Bake(d time.Duration) rollout.Policy {
+	p := rollout.Policy{Rules: rollout.Rules{LimitDamage: true}}
+	p.Node = func(_ *corev1.Node, pods []rollout.Pod, now time.Time) rollout.Terms {
+		pod := updatedPod(pods, rollout.Available)
+		if pod == nil || attemptOf(pods).IsWayBack() {
+			return rollout.Terms{}
+		}
+		if until := rollout.ReadyChanged(pod).Add(d); until.After(now) {
+			return rollout.Terms{Pending: true, Until: until}
+		}
+		return rollout.Terms{}
+	}
+	return p
+}
+
+// Approval makes the nodes after the canary or the first wave wait until a user approves the attempt. One approval covers all
+// waves. Each value is the label controller-revision-hash, alone or with the number of the revision; see [rollout.Approval].
+func Approval(approved ...string) rollout.Policy {
+	approval := &rollout.Approval{Approved: approved}
+	p := rollout.Policy{Rules: rollout.Rules{Approval: approval, LimitDamage: true}}
+	p.Node = func(_ *corev1.Node, pods []rollout.Pod, _ time.Time) rollout.Terms {
+		switch pod, a := updatedPod(pods, rollout.Available), attemptOf(pods); {
+		case pod == nil:
+		case a == nil:
+			return rollout.Terms{Pending: !slices.Contains(approved, pod.Labels[appsv1.ControllerRevisionHashLabelKey])}
+		case a.Rules.Approval != approval || len(a.Rules.Stages) == 0: // no stage waits for this approval
+			return rollout.Terms{Pending: !a.IsApproved(approval)}
+		}
+		return rollout.Terms{}
+	}
+	return p
+}

@@ -1,0 +1,157 @@
+package rollout
+
+import (
+	"slices"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/labels"
+)
+
+// nodeState is what an attempt knows about one node.
+type nodeState struct {
+	*Node
+	now     time.Time
+	desired int
+	attempt *Attempt
+	terms   *Terms
+
+	digest            Digest
+	updated, outdated *Pod                  // nil if the node has no such pod that is not terminating
+	outage            *corev1.NodeCondition // nil if the node is ready
+
+	chosen  bool      // the node is in Record.Chosen
+	turn    bool      // the stages let the node update
+	reached bool      // the attempt can be the cause of a problem on the node
+	broken  bool      // the outdated pod is broken
+	failing bool      // the node is reached, and its updated pod is broken or crashes
+	skipped Reason    // why the rules leave out the node; empty if they do not
+	recheck time.Time // when broken or failing changes by itself; zero means never
+}
+
+func (in *Input) stateOf(n *Node, terms *Terms) nodeState {
+	s := nodeState{Node: n, now: in.Now, desired: in.Desired, attempt: in.Attempt, terms: terms, digest: DigestOf(n.Name), outage: Outage(n.Object)}
+	for i := range n.Pods {
+		switch p := &n.Pods[i]; {
+		case p.Terminating:
+		case p.Updated:
+			s.updated = p
+		default:
+			s.outdated = p
+		}
+	}
+	s.chosen = inSet(s.attempt.Record.Chosen, s.digest)
+	s.turn = s.hasTurn()
+	s.reached = !terms.Exempt && s.isReached()
+	s.broken = s.isBroken(s.outdated)
+	s.failing = s.reached && (terms.Failed || s.isBroken(s.updated) || s.crashes())
+	s.skipped = s.skipReason()
+	return s
+}
+
+// hasTurn reports whether the node belongs to the open stage or a passed one.
+func (s *nodeState) hasTurn() bool {
+	a := s.attempt
+	if a.openStage() == nil || slices.ContainsFunc(a.Rules.Stages[:a.Record.Passed+1], s.belongsTo) {
+		return true
+	}
+	// The stable template did not work on these nodes.
+	return s.Missing && (inSet(a.Record.Early, s.digest) || s.downBefore() && !s.unreachable())
+}
+
+func (s *nodeState) belongsTo(stage *Stage) bool {
+	if stage.Selector == nil {
+		return s.chosen
+	}
+	return s.Object != nil && stage.Selector.Matches(labels.Set(s.Object.Labels))
+}
+
+// isReached ignores taints, because a node gets them when a new pod takes it down.
+func (s *nodeState) isReached() bool {
+	switch {
+	case s.downBefore(), s.waitsToBeAdded(), !s.chosen && s.downUntouched():
+		return false
+	case s.updated != nil:
+		return !s.attempt.IsWayBack() || !s.updated.Object.CreationTimestamp.Time.Before(s.attempt.Record.Started)
+	case s.outdated != nil:
+		return false
+	}
+	return s.Eligible || s.chosen || s.outage != nil && len(s.Pods) > 0
+}
+
+// downBefore reports whether the node has been down since before the attempt.
+func (s *nodeState) downBefore() bool {
+	return s.outage != nil && s.outage.LastTransitionTime.Time.Before(s.attempt.Record.Started)
+}
+
+// downUntouched reports whether the node went down with its outdated pod, before an update changed anything there.
+func (s *nodeState) downUntouched() bool {
+	return s.outage != nil && slices.ContainsFunc(s.Pods, func(p Pod) bool { return !p.Updated }) &&
+		!slices.ContainsFunc(s.Pods, func(p Pod) bool { return p.ChangedBy(s.outage.LastTransitionTime.Time) })
+}
+
+// unreachable reports whether the kubelet does not answer, so that a delete would not finish.
+func (s *nodeState) unreachable() bool {
+	return s.outage != nil && s.outage.Status != corev1.ConditionFalse
+}
+
+// waitsToBeAdded reports whether the node gets its first pod only in its turn.
+func (s *nodeState) waitsToBeAdded() bool { return s.Missing && s.Role == Added && !s.turn }
+
+// isRemoved reports whether the update has taken the pod from a node that only the stable template selects.
+func (s *nodeState) isRemoved() bool { return s.Role == Removed && s.turn && len(s.Pods) == 0 }
+
+// works reports whether the node exists and is ready. Otherwise the Ready condition of its pod proves nothing.
+func (s *nodeState) works() bool { return s.Object != nil && s.outage == nil }
+
+// isComplete reports whether the update has succeeded on the node. A template that selects no node at all never succeeds.
+func (s *nodeState) isComplete() bool {
+	return s.works() && s.outdated == nil && pairOf(s.Pods).updated.available() || s.isRemoved() && s.desired > 0
+}
+
+// takesPart reports whether the update is incomplete without the node.
+func (s *nodeState) takesPart() bool {
+	return s.reached || s.Eligible && s.skipped == "" && !s.terms.Exempt
+}
+
+func (s *nodeState) isStable(p *Pod) bool {
+	return !p.Updated && slices.Contains(s.attempt.StableHashes, p.Object.Labels[appsv1.ControllerRevisionHashLabelKey])
+}
+
+func (s *nodeState) isBroken(p *Pod) bool {
+	switch deadline := s.attempt.Rules.deadline(); {
+	case p == nil:
+	case p.Health == NotReady:
+		return s.hasCome(BrokenAt(p.Object, deadline))
+	case s.outage != nil && !s.isStable(p): // a kubelet can report a ready pod while that pod keeps the node down
+		return s.hasCome(s.outage.LastTransitionTime.Add(deadline))
+	}
+	return false
+}
+
+// crashes reports whether the updated pod is only ready between two crashes.
+func (s *nodeState) crashes() bool {
+	limit := s.attempt.Rules.MaxFailed
+	return limit != nil && s.updated != nil && !s.hasCome(recoveredAt(s.updated.Object, limit.Deadline))
+}
+
+// hasCome reports whether a time is not in the future. Otherwise it notes that the node must be evaluated again then.
+func (s *nodeState) hasCome(t time.Time) bool {
+	if t.After(s.now) {
+		s.recheck = earlier(s.recheck, t)
+		return false
+	}
+	return true
+}
+
+func (s *nodeState) skipReason() Reason {
+	switch rules := &s.attempt.Rules; {
+	case s.reached || s.Object == nil || !s.Eligible && len(s.Pods) == 0:
+	case rules.SkipIneligible && !s.Eligible:
+		return Misscheduled
+	case rules.SkipDown && s.outage != nil:
+		return NodeDown
+	}
+	return ""
+}

@@ -1,0 +1,108 @@
+package rollout
+
+import (
+	"encoding/base64"
+	"encoding/binary"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"hash/fnv"
+	"slices"
+	"time"
+)
+
+// RecordVersion is the format of the records that this package reads and writes.
+const RecordVersion = 1
+
+// Record is what a rollout remembers, because a cluster removes evidence: an autoscaler deletes a broken node, for example.
+// Callers must store the next record before a node starts to update. All lists are sorted.
+type Record struct {
+	Version int       `json:"version"`
+	Attempt int64     `json:"attempt"`          // the number of the revision, which rises when its template returns
+	Started time.Time `json:"started,omitzero"` // when the attempt began; zero means that every updated pod is reached
+
+	Stable   string `json:"stable,omitempty"`   // the hash of the last revision that worked on most nodes
+	Previous string `json:"previous,omitempty"` // the stable revision before it
+
+	Stages Digest    `json:"stages"`           // of Rules.Stages
+	Passed int       `json:"passed,omitempty"` // the number of passed stages
+	Opened time.Time `json:"opened,omitzero"`  // when the open stage began
+
+	Chosen []Digest `json:"chosen,omitempty"` // the members of stages without a selector, including removed nodes
+	Failed []Digest `json:"failed,omitempty"` // the failed nodes, while they reach Rules.MaxFailed
+	Early  []Digest `json:"early,omitempty"`  // nodes whose broken pod was deleted before their turn, until they have a pod
+
+	StaleApproval bool `json:"staleApproval,omitempty"` // the plain hash was already approved when the revision returned
+	KeepStable    bool `json:"keepStable,omitempty"`    // Rules.KeepStable, which must also apply while the policy is invalid
+}
+
+// ParseRecord reads a record in JSON. Another version is an error.
+func ParseRecord(data []byte) (Record, error) {
+	var header struct{ Version int }
+	if err := json.Unmarshal(data, &header); err != nil {
+		return Record{}, err
+	}
+	if header.Version != RecordVersion {
+		return Record{}, fmt.Errorf("it has version %d, and this program knows version %d", header.Version, RecordVersion)
+	}
+	var r Record
+	if err := json.Unmarshal(data, &r); err != nil {
+		return Record{}, err
+	}
+	if r.Attempt < 1 || r.Passed < 0 {
+		return Record{}, errors.New("attempt must be at least 1, and passed at least 0")
+	}
+	if _, err := json.Marshal(r); err != nil { // Go reads some time zones that it cannot write
+		return Record{}, err
+	}
+	r.Chosen, r.Failed, r.Early = sortedSet(r.Chosen), sortedSet(r.Failed), sortedSet(r.Early)
+	return r, nil
+}
+
+// Equal reports whether two records have the same meaning.
+func (r *Record) Equal(o *Record) bool {
+	sameAttempt := r.Version == o.Version && r.Attempt == o.Attempt && r.Started.Equal(o.Started) && r.StaleApproval == o.StaleApproval
+	sameRevisions := r.Stable == o.Stable && r.Previous == o.Previous && r.KeepStable == o.KeepStable
+	return sameAttempt && sameRevisions && r.sameProgress(o)
+}
+
+func (r *Record) sameProgress(o *Record) bool {
+	return r.Stages == o.Stages && r.Passed == o.Passed && r.Opened.Equal(o.Opened) &&
+		slices.Equal(r.Chosen, o.Chosen) && slices.Equal(r.Failed, o.Failed) && slices.Equal(r.Early, o.Early)
+}
+
+// Digest stands for a text, such as the name of a node. Names could exceed the size limit of annotations. A digest has 48 bits,
+// and eight characters as text.
+type Digest uint64
+
+// DigestOf returns the digest of a text.
+func DigestOf(text string) Digest {
+	hash := fnv.New64a()
+	hash.Write([]byte(text))
+	return Digest(hash.Sum64() & (1<<48 - 1))
+}
+
+// MarshalText returns the digest in base64.
+func (d Digest) MarshalText() ([]byte, error) {
+	return base64.RawURLEncoding.AppendEncode(nil, binary.BigEndian.AppendUint64(nil, uint64(d))[2:]), nil
+}
+
+// UnmarshalText reverses MarshalText.
+func (d *Digest) UnmarshalText(text []byte) error {
+	data, err := base64.RawURLEncoding.AppendDecode([]byte{0, 0}, text)
+	if err != nil || len(data) != 8 {
+		return errors.New("a digest must have eight characters of base64")
+	}
+	*d = Digest(binary.BigEndian.Uint64(data))
+	return nil
+}
+
+func sortedSet(list []Digest) []Digest {
+	slices.Sort(list)
+	return slices.Compact(list)
+}
+
+func inSet(set []Digest, d Digest) bool {
+	_, found := slices.BinarySearch(set, d)
+	return found
+}

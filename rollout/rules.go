@@ -1,0 +1,92 @@
+package rollout
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/util/intstr"
+)
+
+// Rules are the parts of a [Policy] that depend on the [Record]. They apply only with an [Attempt], which package daemonset
+// always supplies. The zero value changes nothing.
+//
+// Some rules are pointers, so that a function of a policy can recognize its own rule in Attempt.Rules.
+type Rules struct {
+	Stages    []*Stage      // in the order in which they update; all other nodes update last
+	Approval  *Approval     // if it is nil, stages need no approval
+	MaxFailed *FailureLimit // if it is nil, a failing node only uses the budget and keeps its stage open
+
+	SkipDown       bool // leave out nodes that are down, unless the update has reached them
+	SkipIneligible bool // leave out nodes that would get no new pod, unless the update has reached them
+	KeepStable     bool // nodes keep the stable template until it is their turn; see StableRole
+	// LimitDamage makes briefly unready outdated pods wait for the budget, and repairs nodes that a broken pod took down.
+	// Unavailable reached nodes then also use maxSurge. All ready-made policies set it.
+	LimitDamage bool
+}
+
+// Stage is a canary or a wave. Later nodes wait until the update is complete on its members.
+type Stage struct {
+	Selector labels.Selector    // selects the members by their labels; if it is nil, the stage chooses its members
+	Nodes    intstr.IntOrString // the number or percentage of members to choose
+	Canary   bool               // the stage comes before all waves
+}
+
+// Approval lists what users have approved. HASH/NUMBER approves one attempt. HASH approves a revision, unless it was in the
+// list when the revision returned.
+type Approval struct {
+	Approved []string
+}
+
+// FailureLimit stops an update while too many nodes fail.
+type FailureLimit struct {
+	Pods     int           // the number of failing nodes at which the update stops
+	Deadline time.Duration // how long a pod can be not ready
+	Rollback bool          // whether the DaemonSet then returns to the stable revision
+}
+
+// DefaultDeadline is how long a pod can be not ready without a FailureLimit, before it counts as broken.
+const DefaultDeadline = 5 * time.Minute
+
+func (r *Rules) isZero() bool {
+	return len(r.Stages) == 0 && r.Approval == nil && r.MaxFailed == nil && !r.SkipDown && !r.SkipIneligible && !r.KeepStable && !r.LimitDamage
+}
+
+func (r *Rules) and(o *Rules) Rules {
+	stages := slices.Concat(r.Stages, o.Stages)
+	slices.SortStableFunc(stages, func(a, b *Stage) int { return toInt(b.Canary) - toInt(a.Canary) })
+	return Rules{
+		Stages: stages, Approval: cmp.Or(r.Approval, o.Approval), MaxFailed: cmp.Or(r.MaxFailed, o.MaxFailed),
+		SkipDown: r.SkipDown || o.SkipDown, SkipIneligible: r.SkipIneligible || o.SkipIneligible,
+		KeepStable: r.KeepStable || o.KeepStable, LimitDamage: r.LimitDamage || o.LimitDamage,
+	}
+}
+
+func (r *Rules) deadline() time.Duration {
+	if r.MaxFailed == nil {
+		return DefaultDeadline
+	}
+	return r.MaxFailed.Deadline
+}
+
+// stagesDigest returns the value of Record.Stages. A change of its text would open all stages of running updates again.
+func (r *Rules) stagesDigest() Digest {
+	var text strings.Builder
+	for _, s := range r.Stages {
+		if s.Selector == nil {
+			fmt.Fprintln(&text, "nodes", s.Nodes.String())
+		} else {
+			fmt.Fprintln(&text, "labels", s.Selector)
+		}
+	}
+	return DigestOf(text.String())
+}
+
+// size returns how many members a stage without a selector chooses. An invalid number chooses none, so that the update waits.
+func (s *Stage) size(desired int) int {
+	nodes, _ := Scale(&s.Nodes, 0, desired)
+	return nodes
+}

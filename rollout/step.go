@@ -1,0 +1,87 @@
+package rollout
+
+import "cmp"
+
+// applyAttempt changes what a node needs to what the attempt allows there. It reads the terms of the policy in the result.
+func (in *Input) applyAttempt(n *Node, u *NodeUpdate, result *policyResult) {
+	s := in.stateOf(n, &result.terms)
+	result.name, result.digest, result.facts, result.recheck = n.Name, s.digest, s.facts(), s.recheck
+	result.eligible = n.Eligible || s.reached
+	if n.Missing {
+		*u = NodeUpdate{Step: StepSurge, Limit: LimitMissing, UsesBudget: u.UsesBudget}
+	}
+	for step := u; step != nil; step = step.More {
+		s.restrict(step)
+	}
+	if s.skipped != "" {
+		s.terms.Exempt, s.terms.Wait = true, cmp.Or(s.terms.Wait, s.skipped)
+	}
+	if result.eligible {
+		result.progress = progressOf(n.Pods, s.terms)
+	}
+	s.countDamage(u, &result.progress)
+}
+
+// countDamage corrects the counts of nodes whose pods do not tell whether the node is unavailable.
+func (s *nodeState) countDamage(u *NodeUpdate, p *Progress) {
+	switch {
+	case s.isRemoved() && s.isComplete():
+		u.UsesBudget, p.Unavailable, p.Complete = false, 0, 1
+	case s.waitsToBeAdded(), !s.takesPart() && len(s.Pods) == 0:
+		u.UsesBudget, p.Unavailable = false, 0
+	case s.reached && !s.isComplete():
+		u.UsesBudget = u.UsesBudget || s.attempt.Rules.LimitDamage
+		if !s.works() {
+			p.Unavailable, p.Complete, p.Pending = 1, 0, 0
+		}
+	}
+	if s.Missing && s.Role != Removed {
+		p.Outdated = 1
+	}
+}
+
+// restrict decides what limits a step, or why the node waits whatever happens on other nodes.
+func (s *nodeState) restrict(u *NodeUpdate) {
+	switch {
+	case !u.starts():
+	case s.terms.Wait != "":
+		u.wait(s.terms.Wait)
+	case s.needsRepair():
+		u.Limit = LimitRepair
+	case s.skipped != "":
+		u.wait(s.skipped)
+	case !s.turn && s.broken && !s.unreachable() && !s.Missing:
+		u.Limit = LimitEarly
+	case !s.turn:
+		u.Limit = LimitTurn
+	case u.Limit == LimitPolicy:
+		s.restrictUnavailable(u)
+	}
+}
+
+// restrictUnavailable limits the replacement of a pod that is not available. Only a broken pod has nothing to lose.
+func (s *nodeState) restrictUnavailable(u *NodeUpdate) {
+	switch {
+	case s.broken || s.terms.Exempt || !s.attempt.Rules.LimitDamage:
+	case s.outage != nil: // the node would not count as reached, so no budget could limit such deletes
+		u.wait(NodeDown)
+	default:
+		u.Limit = LimitReached
+	}
+}
+
+// needsRepair reports whether the outdated pod is replaced whatever the stage, because it can be the cause of a problem.
+func (s *nodeState) needsRepair() bool {
+	if !s.attempt.Rules.LimitDamage || s.outdated == nil || s.Missing || s.unreachable() {
+		return false
+	}
+	if s.attempt.IsWayBack() {
+		return s.outage != nil || !s.outdated.available()
+	}
+	return s.outage != nil && s.broken && !s.expectsRecovery()
+}
+
+// expectsRecovery reports whether a node went down during the attempt with a pod that is known to work.
+func (s *nodeState) expectsRecovery() bool {
+	return s.isStable(s.outdated) && s.Eligible && !s.downBefore()
+}
