@@ -43,6 +43,9 @@ type Reader interface {
 	// Options.Surge also read OtherPods, the complete specs of pods, and the allocatable resources and all conditions
 	// of nodes. Options.CustomizePod can read all fields of nodes, and Options.Policy all fields of nodes and pods.
 	//
+	// Every rollout policy needs the annotations and creation times of revisions. Of nodes, it needs the creation time, and the
+	// Ready condition with its transition time. Of pods, it needs the restart counts and waiting states of all containers.
+	//
 	// StoredTemplate should be set, and must then belong to the UID and generation of the returned DaemonSet. Without it, new
 	// pods can lack fields that are newer than k8s.io/api. [TemplateCache] supplies it, and Observe returns its errors.
 	//

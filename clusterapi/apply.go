@@ -27,6 +27,8 @@ var (
 // checks the UID of every object, and creates pods in growing batches. It does not check whether the plan itself
 // is right, for example whether it exceeds maxUnavailable.
 //
+// If the record of a rollout cannot be written, Apply continues with [daemonset.Plan.WithoutUpdate].
+//
 // If another plan was applied since the observation, or if another sync is running, Apply writes nothing and
 // returns a [PostponedError]. The error otherwise joins an [ApplyError] for each of the first ten failed writes.
 func (d *Driver) Apply(ctx context.Context, o *Observation, plan daemonset.Plan) (Result, error) {
@@ -85,7 +87,7 @@ func (d *Driver) beginApply(o *Observation, plan daemonset.Plan) error {
 	return nil
 }
 
-// applier applies one plan. Its methods are in claims.go, revisions.go, pods.go and status.go.
+// applier applies one plan. Each kind of write has its own file.
 type applier struct {
 	*Driver
 	state     *state
@@ -98,7 +100,12 @@ type applier struct {
 	stop      error             // why the following writes are skipped; nil if they are sent
 	skipped   error             // why writes were skipped, unless an earlier write is the reason
 	revisions map[string]string // resource versions of the revisions that this applier patched
+
+	unrecorded bool // the record of the rollout was not stored, so plan is the result of Plan.WithoutUpdate
 }
+
+// acted reports whether the claims, the history and the record of the plan are stored.
+func (a *applier) acted() bool { return a.stop == nil && !a.unrecorded }
 
 // run applies the fields of the plan in their order. Pods depend on the claims and on the history. If one of
 // these writes fails, run skips the pods, but still writes the status and publishes the events.
@@ -113,8 +120,11 @@ func (a *applier) run(ctx context.Context) {
 	a.createPods(ctx)
 	a.deletePods(ctx)
 	a.applyRollback(ctx)
-	a.applyStatus(ctx)
-	for _, event := range a.plan.Events {
+	conditions, events := a.report()
+	if !a.applyStatus(ctx, conditions) {
+		events = a.plan.Events
+	}
+	for _, event := range events {
 		event.Note = truncate(event.Note)
 		a.cfg.API.RecordEvent(ctx, a.plan.DaemonSetRef, event)
 	}

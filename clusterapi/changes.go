@@ -116,7 +116,7 @@ func (d *Driver) nodeChanged(prev, cur *corev1.Node) []types.NamespacedName {
 			s.reload()
 		}
 	}
-	readsAllFields := d.cfg.Options.CustomizePod != nil || d.cfg.Options.Policy != nil
+	readsAllFields := d.cfg.Options.CustomizePod != nil || d.cfg.Options.Policy != nil || d.cfg.Options.Steer
 	if cur != nil && !readsAllFields && !events.AffectsPlacement(prev, cur) {
 		return suspended
 	}

@@ -37,6 +37,10 @@ type Config struct {
 	// revision has the same name, so it must wait until the pod is deleted, even with maxSurge.
 	DeterministicNames bool
 
+	// Conditions shows Plan.Rollout in the status, and publishes an event for each new phase; see [daemonset.Rollout.Report].
+	// A phase appears only after its record is stored. A custom resource must store the conditions of the status.
+	Conditions bool
+
 	// NoPodEvents publishes no events for pods that were created or deleted. Failures still have events.
 	NoPodEvents bool
 

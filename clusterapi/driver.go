@@ -198,6 +198,17 @@ func (o *Observation) Snapshot() daemonset.Snapshot {
 	}
 }
 
+// DaemonSet returns the DaemonSet that the last plan or snapshot of the observation is for. Before the first one, it returns
+// the observed DaemonSet. Callers must not modify it.
+func (o *Observation) DaemonSet() *appsv1.DaemonSet {
+	o.driver.mu.Lock()
+	defer o.driver.mu.Unlock()
+	return o.daemonSet
+}
+
+// Now returns the time for which the plans of the observation are made.
+func (o *Observation) Now() time.Time { return o.memory.Now }
+
 // ExpectUpdate makes the next sync wait until the cache shows an update of the DaemonSet by the caller. The object is the one
 // that the API server returned.
 func (o *Observation) ExpectUpdate(stored *appsv1.DaemonSet) {
@@ -208,12 +219,28 @@ func (o *Observation) ExpectUpdate(stored *appsv1.DaemonSet) {
 
 // Plan returns the plan that Sync applies. The plan has no node reports. A [daemonset.InvalidError] means
 // that the DaemonSet cannot be planned.
-func (d *Driver) Plan(o *Observation) (daemonset.Plan, error) {
+func (d *Driver) Plan(o *Observation) (daemonset.Plan, error) { return d.planWith(o, d.cfg.Options) }
+
+// PlanWithoutRecord is [Driver.Plan] with Options.NoRecord, for a DaemonSet whose revisions the caller may not update.
+// After a switch between the two methods, one plan evaluates all nodes.
+func (d *Driver) PlanWithoutRecord(o *Observation) (daemonset.Plan, error) {
+	options := d.cfg.Options
+	options.NoRecord = true
+	return d.planWith(o, options)
+}
+
+// planWith takes the options of the Driver with any value of NoRecord.
+func (d *Driver) planWith(o *Observation, options daemonset.Options) (daemonset.Plan, error) {
 	if o.driver != d {
 		return daemonset.Plan{}, errOtherDriver
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	if s := o.state; s.noRecord != options.NoRecord {
+		objects := s.planner.Snapshot().Objects
+		s.planner, s.noRecord = daemonset.NewPlanner(options), options.NoRecord
+		s.planner.Load(objects)
+	}
 	// After an error or a panic, the next sync loads everything again.
 	loaded := o.state.loaded
 	o.state.loaded = false
@@ -229,10 +256,14 @@ func (d *Driver) recordPlan(plan daemonset.Plan, now time.Time) time.Duration {
 	if d.suspensions.RecordPlan(plan) {
 		return time.Millisecond
 	}
-	if plan.NextChange.IsZero() {
+	next := plan.NextChange
+	if r := plan.Rollout; r != nil && !r.Recheck.IsZero() && (next.IsZero() || r.Recheck.Before(next)) {
+		next = r.Recheck
+	}
+	if next.IsZero() {
 		return 0
 	}
-	return max(plan.NextChange.Sub(now), time.Millisecond)
+	return max(next.Sub(now), time.Millisecond)
 }
 
 // logApply logs the outcome of an applied plan.

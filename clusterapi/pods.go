@@ -1,6 +1,7 @@
 package clusterapi
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -9,6 +10,7 @@ import (
 	"strings"
 	"sync"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -66,7 +68,7 @@ func (a *applier) orderCreates(creates []daemonset.PodCreate) []daemonset.PodCre
 func (a *applier) createPod(ctx context.Context, c daemonset.PodCreate) Write {
 	w := Write{Verb: CreatePod, Node: c.Node, Outcome: Skipped}
 	pod := a.plan.Pod(c)
-	pod.Name = a.chooseName(c)
+	pod.Name = a.chooseName(c, cmp.Or(pod.Labels[appsv1.ControllerRevisionHashLabelKey], a.plan.Revision.Hash))
 	if pod.Name == "" {
 		return w
 	}
@@ -120,10 +122,10 @@ func (a *applier) nameTaken(w Write) bool {
 //
 // With DeterministicNames, the name is empty while an old pod still has it. The deletion of that pod triggers the next
 // sync.
-func (a *applier) chooseName(c daemonset.PodCreate) string {
+func (a *applier) chooseName(c daemonset.PodCreate, hash string) string {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	name, hashed := a.state.names[c.Node], []string{string(a.state.uid), c.Node, a.plan.Revision.Hash}
+	name, hashed := a.state.names[c.Node], []string{string(a.state.uid), c.Node, hash}
 	if a.cfg.DeterministicNames {
 		name = podName(a.key.Name, hashed...)
 		old := a.state.planner.Pod(types.NamespacedName{Namespace: a.key.Namespace, Name: name})

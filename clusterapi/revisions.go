@@ -18,27 +18,41 @@ var (
 	errAlreadyDone = errors.New("the cluster already has the wanted state")
 )
 
-// applyRevisions writes the history.
+// applyRevisions writes the history. If the current revision lacks only its record afterwards, no node starts to update.
 func (a *applier) applyRevisions(ctx context.Context) {
+	var lost *Write
 	for _, change := range a.plan.Revisions {
-		revision := change.Revision
-		w := Write{Ref: daemonset.Ref{Namespace: revision.Namespace, Name: revision.Name, UID: revision.UID}}
-		switch change.Op {
-		case daemonset.CreateRevision:
-			w.Verb = CreateRevision
-			a.write(ctx, w, func() error { return a.createRevision(ctx, revision) })
-		case daemonset.UpdateRevision:
-			w.Verb = UpdateRevision
-			a.write(ctx, w, func() error { return a.updateRevision(ctx, w.Ref, revision) })
-		case daemonset.DeleteRevision:
-			w.Verb = DeleteRevision
-			stop := a.stop
-			a.write(ctx, w, func() error {
-				return a.call(ctx, func(ctx context.Context) error { return a.cfg.API.DeleteRevision(ctx, w.Ref) })
-			})
-			a.stop = stop // nothing depends on the deletion
+		if w := a.applyRevision(ctx, change); lostRecord(w) && a.storesRecord(change) {
+			lost, a.stop = &w, errEarlierWrite
 		}
 	}
+	if lost != nil {
+		a.continueWithoutUpdate(ctx, *lost)
+	}
+}
+
+// applyRevision returns the write with its outcome.
+func (a *applier) applyRevision(ctx context.Context, change daemonset.RevisionChange) Write {
+	revision := change.Revision
+	w := Write{Ref: daemonset.Ref{Namespace: revision.Namespace, Name: revision.Name, UID: revision.UID}}
+	switch change.Op {
+	case daemonset.CreateRevision:
+		w.Verb = CreateRevision
+		a.write(ctx, w, func() error { return a.createRevision(ctx, revision) })
+	case daemonset.UpdateRevision:
+		w.Verb = UpdateRevision
+		a.write(ctx, w, func() error { return a.updateRevision(ctx, w.Ref, revision) })
+	case daemonset.DeleteRevision:
+		w.Verb = DeleteRevision
+		stop := a.stop
+		a.write(ctx, w, func() error {
+			return a.call(ctx, func(ctx context.Context) error { return a.cfg.API.DeleteRevision(ctx, w.Ref) })
+		})
+		a.stop = stop // nothing depends on the deletion
+	default:
+		return w
+	}
+	return a.result.Writes[len(a.result.Writes)-1]
 }
 
 func (a *applier) createRevision(ctx context.Context, revision *appsv1.ControllerRevision) error {

@@ -14,7 +14,7 @@ import (
 
 const (
 	postponedDelay = 100 * time.Millisecond // before a postponed sync is tried again
-	takenNameDelay = time.Second            // before the next sync if another pod has the name of a new one
+	takenNameDelay = time.Second            // before the next sync if another object has the name of a new one
 )
 
 // state is what the Driver remembers of one DaemonSet between syncs. Driver.mu guards it.
@@ -26,6 +26,8 @@ type state struct {
 	loaded  bool     // whether events keep the planner up to date
 	loading bool     // whether the planner is being loaded
 	changes []func() // events that came while the planner was being loaded
+
+	noRecord bool // Options.NoRecord of the planner
 
 	objects expectations.Expectations  // all writes except creations and deletions of pods
 	pods    *expectations.Expectations // creations and deletions of pods
@@ -62,10 +64,11 @@ func (d *Driver) begin(key types.NamespacedName) (*state, error) {
 	s := d.daemonSets[key]
 	if s == nil {
 		s = &state{
-			lock:    cmp.Or(d.sharedLock, &syncLock{}),
-			pods:    cmp.Or(d.sharedPods, &expectations.Expectations{}),
-			planner: daemonset.NewPlanner(d.cfg.Options),
-			names:   map[string]string{},
+			lock:     cmp.Or(d.sharedLock, &syncLock{}),
+			pods:     cmp.Or(d.sharedPods, &expectations.Expectations{}),
+			planner:  daemonset.NewPlanner(d.cfg.Options),
+			names:    map[string]string{},
+			noRecord: d.cfg.Options.NoRecord,
 		}
 		d.daemonSets[key] = s
 	}

@@ -11,37 +11,41 @@ import (
 )
 
 // applyStatus writes the status of the plan. After an error it tries once more, with the DaemonSet from the API
-// server, as in Kubernetes v1.37.2.
-func (a *applier) applyStatus(ctx context.Context) {
-	if a.plan.Status == nil {
-		return
+// server, as in Kubernetes v1.37.2. It reports whether the status is stored.
+func (a *applier) applyStatus(ctx context.Context, conditions []appsv1.DaemonSetCondition) bool {
+	if a.plan.Status == nil && len(conditions) == 0 {
+		return true
 	}
 	w := Write{Verb: UpdateStatus, Ref: a.plan.DaemonSetRef}
 	if errors.Is(a.stop, errDaemonSetChanged) || ctx.Err() != nil {
 		a.skip(w, a.stopped(ctx))
-		return
+		return false
 	}
-	ds := a.withStatus(a.daemonSet)
+	ds := a.withStatus(a.daemonSet, conditions)
 	if equality.Semantic.DeepEqual(ds.Status, a.daemonSet.Status) {
-		return
+		return true
 	}
 	err := a.updateStatus(ctx, ds)
 	if err != nil {
 		if ds, err = a.getDaemonSet(ctx); err == nil {
-			err = a.updateStatus(ctx, a.withStatus(ds))
+			err = a.updateStatus(ctx, a.withStatus(ds, conditions))
 		}
 	}
 	if errors.Is(err, errDaemonSetChanged) {
 		err = errAlreadyDone // a deleted DaemonSet needs no status
 	}
-	a.record(w, err)
+	return a.record(w, err) == Done
 }
 
 // withStatus returns a copy of the DaemonSet with the fields that this controller computes. Other controllers
 // can own the other fields.
-func (a *applier) withStatus(ds *appsv1.DaemonSet) *appsv1.DaemonSet {
+func (a *applier) withStatus(ds *appsv1.DaemonSet, conditions []appsv1.DaemonSetCondition) *appsv1.DaemonSet {
 	ds = ds.DeepCopy()
 	planned, status := a.plan.Status, &ds.Status
+	mergeConditions(status, conditions)
+	if planned == nil {
+		return ds
+	}
 	status.DesiredNumberScheduled = planned.DesiredNumberScheduled
 	status.CurrentNumberScheduled = planned.CurrentNumberScheduled
 	status.NumberMisscheduled = planned.NumberMisscheduled
@@ -50,7 +54,7 @@ func (a *applier) withStatus(ds *appsv1.DaemonSet) *appsv1.DaemonSet {
 	status.NumberUnavailable = planned.NumberUnavailable
 	status.UpdatedNumberScheduled = planned.UpdatedNumberScheduled
 	// Otherwise the sync did not act on this generation, or a restore of etcd has undone the generation.
-	if a.stop == nil && ds.Generation >= a.daemonSet.Generation {
+	if a.acted() && ds.Generation >= a.daemonSet.Generation {
 		status.ObservedGeneration = max(status.ObservedGeneration, planned.ObservedGeneration)
 	}
 	return ds

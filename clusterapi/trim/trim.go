@@ -24,7 +24,7 @@ func Object(obj any) (any, error) {
 		return trimPod(o), nil
 	case *corev1.Node:
 		trimmed := &corev1.Node{TypeMeta: o.TypeMeta, ObjectMeta: minimalMeta(&o.ObjectMeta)}
-		trimmed.Labels, trimmed.Spec.Taints = o.Labels, o.Spec.Taints
+		trimmed.CreationTimestamp, trimmed.Labels, trimmed.Spec.Taints = o.CreationTimestamp, o.Labels, o.Spec.Taints
 		trimmed.Status.Conditions = nodeConditions(o)
 		return trimmed, nil
 	case *appsv1.DaemonSet:
@@ -39,7 +39,7 @@ func Object(obj any) (any, error) {
 	return obj, nil
 }
 
-// nodeConditions returns the conditions that placement.IsShuttingDown and the package rollout/policy read.
+// nodeConditions returns the conditions that placement.IsShuttingDown and rollouts read.
 func nodeConditions(node *corev1.Node) []corev1.NodeCondition {
 	if placement.IsShuttingDown(node) {
 		return node.Status.Conditions

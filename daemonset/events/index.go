@@ -30,6 +30,7 @@ type indexedDaemonSet struct {
 	uid          types.UID
 	generation   int64
 	misscheduled bool            // the status counts misscheduled pods
+	hasPolicy    bool            // a rollout policy applies
 	selector     labels.Selector // of the orphans to adopt
 	matcher      *placement.Matcher
 }
@@ -51,7 +52,7 @@ func (x *DaemonSetIndex) Update(ds *appsv1.DaemonSet) {
 		x.daemonSets = slices.Insert(x.daemonSets, position, nil)
 	} else if old := x.daemonSets[position]; x.options.Owner.Empty() && old.uid == ds.UID && old.generation == ds.Generation && ds.Generation != 0 {
 		// The spec is the same. This is not certain for a custom resource, because its template can also depend on metadata.
-		old.misscheduled = ds.Status.NumberMisscheduled > 0
+		old.misscheduled, old.hasPolicy = ds.Status.NumberMisscheduled > 0, x.hasPolicy(ds)
 		return
 	}
 	x.daemonSets[position] = &indexedDaemonSet{
@@ -59,9 +60,22 @@ func (x *DaemonSetIndex) Update(ds *appsv1.DaemonSet) {
 		uid:          ds.UID,
 		generation:   ds.Generation,
 		misscheduled: ds.Status.NumberMisscheduled > 0,
+		hasPolicy:    x.hasPolicy(ds),
 		selector:     adoptionSelector(ds.Spec.Selector),
 		matcher:      placement.NewMatcher(&ds.Spec.Template.Spec, x.options.Placement),
 	}
+}
+
+// hasPolicy reports whether the plans of the DaemonSet contain Plan.Rollout. An annotation can change this within a generation.
+func (x *DaemonSetIndex) hasPolicy(ds *appsv1.DaemonSet) bool {
+	if x.options.Steer {
+		return true
+	}
+	if x.options.Policy == nil || ds.Spec.UpdateStrategy.Type == appsv1.OnDeleteDaemonSetStrategyType {
+		return false
+	}
+	policy, err := x.options.Policy(ds)
+	return err != nil || !policy.IsZero()
 }
 
 // Delete removes the DaemonSet with this namespace and name, if the index contains it.

@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/daemonplan/daemonplan/placement"
+	"github.com/daemonplan/daemonplan/rollout"
 )
 
 // AffectsPlacement reports whether a node event can change where DaemonSets run pods. As in
@@ -28,10 +29,21 @@ func AffectsPlacement(prev, cur *corev1.Node) bool {
 		!slices.EqualFunc(prev.Spec.Taints, cur.Spec.Taints, sameTaint)
 }
 
-// AffectsNode reports whether a node event can affect a DaemonSet: if [AffectsPlacement] returns true or, with
-// Options.Policy, if the node goes down or comes back.
+// AffectsNode reports whether a node event can affect a DaemonSet. This is the case if [AffectsPlacement] returns true. With
+// Options.Policy or Options.Steer, it is also the case if the node is deleted, or if an outage begins, changes or ends.
 func (x *DaemonSetIndex) AffectsNode(prev, cur *corev1.Node) bool {
-	return AffectsPlacement(prev, cur) || x.options.Policy != nil && cur != nil && isReady(prev) != isReady(cur)
+	return AffectsPlacement(prev, cur) || (x.options.Policy != nil || x.options.Steer) && affectsRollouts(prev, cur)
+}
+
+func affectsRollouts(prev, cur *corev1.Node) bool {
+	if prev == nil || cur == nil {
+		return prev != cur
+	}
+	a, b := rollout.Outage(prev), rollout.Outage(cur)
+	if a == nil || b == nil {
+		return a != b || isReady(prev) != isReady(cur)
+	}
+	return a.Status != b.Status || !a.LastTransitionTime.Equal(&b.LastTransitionTime)
 }
 
 func isReady(node *corev1.Node) bool {
@@ -41,16 +53,16 @@ func isReady(node *corev1.Node) bool {
 }
 
 // NodeChanged returns the DaemonSets that a node event affects. If [DaemonSetIndex.AffectsNode] returns false, it
-// affects none. Otherwise it affects the DaemonSets that
+// affects none. Otherwise it affects all DaemonSets with a rollout policy, because a rollout also counts nodes without a pod.
+// If [AffectsPlacement] returns true, it also affects the DaemonSets that
 //
 //   - should run a pod on the node, but have none there,
 //   - must not run a pod on the node, but have one there,
 //   - have a pod on the node and misscheduled pods in their status, which may be out of date,
-//   - have a pod on a node that was added. The node may have existed before, and the status may not count it,
-//   - have a pod on a node that was shutting down. The pod may be outdated, or
-//   - have a pod on the node, with Options.Policy. Other nodes may wait for this node.
+//   - have a pod on a node that was added. The node may have existed before, and the status may not count it, or
+//   - have a pod on a node that was shutting down. The pod may be outdated.
 //
-// The last three rules are differences from Kubernetes v1.37.2.
+// The last two rules are differences from Kubernetes v1.37.2.
 //
 // The caller passes all pods that are bound or pinned to the node, in any order. A [PodsByNode] or
 // an informer index with [placement.TargetNode] finds them.
@@ -58,20 +70,25 @@ func (x *DaemonSetIndex) NodeChanged(prev, cur *corev1.Node, pods []*corev1.Pod)
 	if !x.AffectsNode(prev, cur) {
 		return nil
 	}
-	owners, node := x.ownersOf(pods), cmp.Or(cur, prev)
-	mayUpdate := x.options.Policy != nil || prev == nil || prev.UID != node.UID || placement.IsShuttingDown(prev)
+	owners := x.ownersOf(pods)
+	affectsPlacement := AffectsPlacement(prev, cur)
 	var keys []types.NamespacedName
 	for _, ds := range x.daemonSets {
-		decision := ds.matcher.Decide(node)
-		affected := decision == placement.Run || cur == nil && decision.ShouldRun()
-		if slices.Contains(owners, ds) {
-			affected = decision == placement.Exclude || ds.misscheduled || mayUpdate
-		}
-		if affected {
+		if ds.hasPolicy || affectsPlacement && ds.isAffected(prev, cur, owners) {
 			keys = append(keys, ds.key)
 		}
 	}
 	return keys
+}
+
+// isAffected applies the rules of NodeChanged for a DaemonSet without a rollout policy.
+func (ds *indexedDaemonSet) isAffected(prev, cur *corev1.Node, owners []*indexedDaemonSet) bool {
+	node := cmp.Or(cur, prev)
+	decision := ds.matcher.Decide(node)
+	if !slices.Contains(owners, ds) {
+		return decision == placement.Run || cur == nil && decision.ShouldRun()
+	}
+	return decision == placement.Exclude || ds.misscheduled || prev == nil || prev.UID != node.UID || placement.IsShuttingDown(prev)
 }
 
 // ownersOf returns the DaemonSets of the pods. It leaves out finished pods that are terminating, because they do not

@@ -42,6 +42,7 @@ func (c *controller) addFlags(f *flag.FlagSet) {
 
 func (c *controller) configure(cfg *clientgo.Config) {
 	cfg.Driver.Select = func(ds *appsv1.DaemonSet) bool { return ds.Annotations[ClassAnnotation] == c.class }
+	cfg.Driver.Conditions = true
 	cfg.Driver.DeterministicNames = c.podNames.value == "deterministic"
 	if c.podNames.value == serverPodNames {
 		cfg.Logger.Warn("deprecated flag", "advice", "--pod-names=server: use --pod-names=unique")

@@ -132,14 +132,19 @@ func requireAddress(handler http.HandlerFunc) http.HandlerFunc {
 func withoutTemplates(plan daemonset.Plan) daemonset.Plan {
 	plan.Template = nil
 	for i := range plan.Creates {
-		plan.Creates[i].Template = nil
+		plan.Creates[i].Template, plan.Creates[i].Stable = nil, nil
 	}
 	for i := range plan.Revisions {
-		r := plan.Revisions[i].Revision
-		meta := metav1.ObjectMeta{Namespace: r.Namespace, Name: r.Name, UID: r.UID}
-		plan.Revisions[i].Revision = &appsv1.ControllerRevision{ObjectMeta: meta, Revision: r.Revision}
+		plan.Revisions[i].Revision = withoutContent(plan.Revisions[i].Revision)
+	}
+	if plan.Rollback != nil {
+		plan.Rollback.Revision = withoutContent(plan.Rollback.Revision)
 	}
 	return plan
+}
+
+func withoutContent(r *appsv1.ControllerRevision) *appsv1.ControllerRevision {
+	return &appsv1.ControllerRevision{ObjectMeta: metav1.ObjectMeta{Namespace: r.Namespace, Name: r.Name, UID: r.UID}, Revision: r.Revision}
 }
 
 // observe returns the input of a plan. If the DaemonSet is being synced, observe tries again until planTimeout.

@@ -2,8 +2,6 @@
 package program
 
 import (
-	"context"
-
 	"github.com/daemonplan/daemonplan/clusterapi"
 	"github.com/daemonplan/daemonplan/clusterapi/clientgo"
 	"github.com/daemonplan/daemonplan/daemonset"
@@ -12,7 +10,6 @@ import (
 	"github.com/daemonplan/daemonplan/rollout/policy"
 	"github.com/prometheus/client_golang/prometheus"
 	appsv1 "k8s.io/api/apps/v1"
-	"k8s.io/apimachinery/pkg/types"
 )
 
 // New returns the program.
@@ -26,10 +23,7 @@ func New() *command.Program {
 The DaemonSets need the update strategy OnDelete and the annotation ` + policy.Annotation + `.
 The program deletes outdated pods, and kube-controller-manager creates their replacements.`,
 		Configure: s.configure,
-		Plan: func(snapshot daemonset.Snapshot, _ daemonset.Options) (daemonset.Plan, error) {
-			next, err := s.next(snapshot)
-			return next.Plan, err
-		},
+		Plan:      s.plan,
 	}
 }
 
@@ -40,10 +34,13 @@ type steerer struct {
 	api     *clientgo.API
 	driver  *clusterapi.Driver
 	phases  *prometheus.GaugeVec
+
+	permissions permissions
 }
 
 func (s *steerer) configure(cfg *clientgo.Config) {
-	s.options = steer.Options{Plan: cfg.Driver.Options, Program: cfg.Name}
+	s.options = steer.Options{Plan: cfg.Driver.Options, Program: cfg.Name, Record: true}
+	cfg.Driver.Options, s.permissions.client = s.options.PlanOptions(), cfg.Client
 	switch {
 	case cfg.Driver.DryRun:
 		s.options.Program = "" // another program can steer the DaemonSets at the same time
@@ -68,35 +65,13 @@ func hasPolicy(ds *appsv1.DaemonSet) bool {
 	return ok
 }
 
-// Sync writes the conditions, and then deletes pods and publishes the event of a new phase. After a failure, the event can be
-// missing, but a retry does not repeat it.
-func (s *steerer) Sync(ctx context.Context, key types.NamespacedName) (clusterapi.Result, error) {
-	labels := prometheus.Labels{"namespace": key.Namespace, "name": key.Name}
-	result, err := s.driver.SyncWith(ctx, key, func(o *clusterapi.Observation) (daemonset.Plan, error) {
-		next, err := s.next(o.Snapshot())
-		s.phases.DeletePartialMatch(labels)
-		if next.Phase != "" {
-			s.phases.WithLabelValues(key.Namespace, key.Name, string(next.Phase)).Set(1)
-		}
-		if err != nil || len(next.Conditions) == 0 || s.dryRun {
-			return next.Plan, err
-		}
-		stored, err := s.api.PatchConditions(ctx, next.Plan.DaemonSetRef, next.Conditions)
-		if err != nil {
-			return daemonset.Plan{}, err
-		}
-		o.ExpectUpdate(stored)
-		return next.Plan, nil
-	})
-	if result.NotFound {
-		s.phases.DeletePartialMatch(labels)
+// plan returns the plan for /plans. A replica that does not lead knows the permission only from the condition Recorded.
+func (s *steerer) plan(snapshot daemonset.Snapshot, _ daemonset.Options) (daemonset.Plan, error) {
+	ds, options := snapshot.Objects.DaemonSet, s.options
+	if !hasPolicy(ds) {
+		return steer.HandBack(ds, snapshot.Now).Plan, nil
 	}
-	return result, err
-}
-
-func (s *steerer) next(snapshot daemonset.Snapshot) (steer.Decision, error) {
-	if ds := snapshot.Objects.DaemonSet; !hasPolicy(ds) {
-		return steer.HandBack(ds, snapshot.Now), nil
-	}
-	return steer.Next(snapshot, s.options)
+	options.Record = steer.OptionsFor(ds, options.Plan).Record
+	next, err := steer.Next(snapshot, options)
+	return next.Plan, err
 }

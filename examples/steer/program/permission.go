@@ -1,0 +1,69 @@
+package program
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	authorizationv1 "k8s.io/api/authorization/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/kubernetes"
+)
+
+const (
+	reviewInterval = time.Minute      // between two reviews while the permission is missing
+	reviewTimeout  = 10 * time.Second // for one review, because other DaemonSets can wait for the worker
+)
+
+// permissions knows for which DaemonSets the program may write the record of a rollout. A refused write is no proof, because
+// a webhook can refuse it too. The update must then stop, and not continue with fewer promises.
+type permissions struct {
+	client kubernetes.Interface
+	known  sync.Map // the permission by the key of the DaemonSet
+}
+
+// permission is the result of the last review.
+type permission struct {
+	allowed    bool
+	refused    bool // a write was forbidden since the review
+	generation int64
+	reviewed   time.Time
+}
+
+// mayRecord reports whether the program may update the revisions of the DaemonSet. A permission holds until a write is
+// forbidden. A missing one is reviewed for each generation, and after reviewInterval.
+func (p *permissions) mayRecord(ctx context.Context, ds *appsv1.DaemonSet, now time.Time) bool {
+	key := types.NamespacedName{Namespace: ds.Namespace, Name: ds.Name}
+	entry, _ := p.known.Load(key)
+	last, _ := entry.(permission)
+	if last.allowed || last.generation == ds.Generation && now.Sub(last.reviewed) < reviewInterval {
+		return last.allowed
+	}
+	allowed, err := p.review(ctx, ds.Namespace)
+	if err != nil { // only a write can tell
+		allowed = !last.refused
+	}
+	p.known.Store(key, permission{allowed: allowed, generation: ds.Generation, reviewed: now})
+	return allowed
+}
+
+// review asks the API server. By default, every authenticated user may do that.
+func (p *permissions) review(ctx context.Context, namespace string) (bool, error) {
+	ctx, cancel := context.WithTimeout(ctx, reviewTimeout)
+	defer cancel()
+	review, err := p.client.AuthorizationV1().SelfSubjectAccessReviews().Create(ctx, &authorizationv1.SelfSubjectAccessReview{
+		Spec: authorizationv1.SelfSubjectAccessReviewSpec{ResourceAttributes: &authorizationv1.ResourceAttributes{
+			Namespace: namespace, Verb: "update", Group: appsv1.GroupName, Resource: "controllerrevisions",
+		}},
+	}, metav1.CreateOptions{})
+	return err == nil && review.Status.Allowed, err
+}
+
+// refused makes the next sync review the permission.
+func (p *permissions) refused(key types.NamespacedName) {
+	p.known.Store(key, permission{refused: true})
+}
+
+func (p *permissions) forget(key types.NamespacedName) { p.known.Delete(key) }
