@@ -1,11 +1,11 @@
 package fake
 
 import (
-	"slices"
-
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/daemonplan/daemonplan/internal/lifecycle"
 )
 
 // Health is the health of a node.
@@ -57,38 +57,13 @@ func (c *Cluster) updateNode(node *corev1.Node) {
 
 // showHealth updates the Ready condition and the taints of a node.
 func (c *Cluster) showHealth(node *corev1.Node) {
-	node.Spec.Taints = slices.DeleteFunc(node.Spec.Taints, func(taint corev1.Taint) bool {
-		return slices.Contains([]string{corev1.TaintNodeUnschedulable, corev1.TaintNodeNotReady, corev1.TaintNodeUnreachable}, taint.Key)
-	})
-	addTaint := func(key string, effects ...corev1.TaintEffect) {
-		for _, effect := range effects {
-			node.Spec.Taints = append(node.Spec.Taints, corev1.Taint{Key: key, Effect: effect})
-		}
-	}
-	if node.Spec.Unschedulable {
-		addTaint(corev1.TaintNodeUnschedulable, corev1.TaintEffectNoSchedule)
-	}
 	status := corev1.ConditionTrue
 	switch c.nodeHealth[node.Name] {
 	case Healthy:
 	case NotReady:
 		status = corev1.ConditionFalse
-		addTaint(corev1.TaintNodeNotReady, corev1.TaintEffectNoSchedule, corev1.TaintEffectNoExecute)
 	case Unreachable:
 		status = corev1.ConditionUnknown
-		addTaint(corev1.TaintNodeUnreachable, corev1.TaintEffectNoSchedule, corev1.TaintEffectNoExecute)
 	}
-	if ready := readyCondition(node); ready != nil && ready.Status != status {
-		ready.Status, ready.LastTransitionTime = status, c.timestamp()
-	}
-}
-
-// readyCondition returns a pointer to the Ready condition in the node, or nil.
-func readyCondition(node *corev1.Node) *corev1.NodeCondition {
-	for i := range node.Status.Conditions {
-		if node.Status.Conditions[i].Type == corev1.NodeReady {
-			return &node.Status.Conditions[i]
-		}
-	}
-	return nil
+	lifecycle.SetReady(node, status, c.timestamp())
 }

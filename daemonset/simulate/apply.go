@@ -15,12 +15,13 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset"
 )
 
-// apply applies a plan. It reports whether the plan changed more than the status.
+// apply applies a plan. It reports whether the plan changed more than the status and the record.
 func (s *simulation) apply(plan daemonset.Plan) (changed bool) {
 	for _, c := range plan.Claims {
 		s.claim(c, plan.ControllerReference())
 	}
 	for _, c := range plan.Revisions {
+		changed = changed || !c.OnlyRecord()
 		s.writeRevision(c)
 	}
 	for _, l := range plan.Relabels {
@@ -29,10 +30,16 @@ func (s *simulation) apply(plan daemonset.Plan) (changed bool) {
 	for _, c := range plan.Creates {
 		s.create(plan, c)
 	}
-	changed = plan.Reason == daemonset.RevisionCollision || len(plan.Claims)+len(plan.Revisions)+len(plan.Relabels)+len(plan.Creates) > 0
+	changed = changed || plan.Reason == daemonset.RevisionCollision || len(plan.Claims)+len(plan.Relabels)+len(plan.Creates) > 0
 	for _, d := range plan.Deletes {
 		changed = s.delete(d) || changed
 	}
+	s.applyReports(plan)
+	return changed
+}
+
+// applyReports applies the parts of a plan that change no pod and no revision.
+func (s *simulation) applyReports(plan daemonset.Plan) {
 	if len(plan.Failures) > 0 {
 		s.backoff.Prune(s.clock())
 	}
@@ -47,9 +54,8 @@ func (s *simulation) apply(plan daemonset.Plan) (changed bool) {
 		s.countWrite("daemonsets/status", "update")
 		ds := *s.planner.DaemonSet()
 		ds.Status = *plan.Status
-		s.planner.SetDaemonSet(&ds)
+		s.each(func(planner *daemonset.Planner) { planner.SetDaemonSet(&ds) })
 	}
-	return changed
 }
 
 // countWrite counts a write. The writes stay in order.
@@ -78,13 +84,13 @@ func (s *simulation) claim(c daemonset.Claim, owner metav1.OwnerReference) {
 		s.countWrite("controllerrevisions", "patch")
 		revision := *s.planner.Revision(key)
 		changeOwner(&revision.ObjectMeta)
-		s.planner.PutRevision(&revision)
+		s.each(func(planner *daemonset.Planner) { planner.PutRevision(&revision) })
 		return
 	}
 	s.countWrite("pods", "patch")
 	obj := *s.planner.Pod(key)
 	changeOwner(&obj.ObjectMeta)
-	s.planner.PutPod(&obj)
+	s.each(func(planner *daemonset.Planner) { planner.PutPod(&obj) })
 	if p := s.pods[obj.Name]; p != nil { // released pods are not in s.pods
 		p.obj = &obj
 		s.addEvent(p, Adopted, c.Reason)
@@ -92,16 +98,22 @@ func (s *simulation) claim(c daemonset.Claim, owner metav1.OwnerReference) {
 }
 
 func (s *simulation) writeRevision(c daemonset.RevisionChange) {
-	s.countWrite("controllerrevisions", string(c.Op))
+	if c.OnlyRecord() {
+		s.result.RecordWrites++
+	} else {
+		s.countWrite("controllerrevisions", string(c.Op))
+	}
 	switch c.Op {
 	case daemonset.CreateRevision:
 		c.Revision.CreationTimestamp = metav1.NewTime(s.clock())
 		c.Revision.UID = types.UID("simulated-" + c.Revision.Name)
-		s.planner.PutRevision(c.Revision)
+		s.each(func(planner *daemonset.Planner) { planner.PutRevision(c.Revision) })
 	case daemonset.UpdateRevision:
-		s.planner.PutRevision(c.Revision)
+		s.each(func(planner *daemonset.Planner) { planner.PutRevision(c.Revision) })
 	case daemonset.DeleteRevision:
-		s.planner.RemoveRevision(types.NamespacedName{Namespace: c.Revision.Namespace, Name: c.Revision.Name})
+		s.each(func(planner *daemonset.Planner) {
+			planner.RemoveRevision(types.NamespacedName{Namespace: c.Revision.Namespace, Name: c.Revision.Name})
+		})
 	}
 }
 
@@ -123,7 +135,7 @@ func (s *simulation) create(plan daemonset.Plan, c daemonset.PodCreate) {
 	p.obj.CreationTimestamp = metav1.NewTime(s.clock())
 	s.addPod(p)
 	s.addEvent(p, Created, c.Reason)
-	s.planner.PutPod(p.obj)
+	s.each(func(planner *daemonset.Planner) { planner.PutPod(p.obj) })
 	s.recount(n)
 	if c.Bind {
 		s.schedule(s.now+s.duration(startTime, p), p, (*simulation).start)

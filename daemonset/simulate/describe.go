@@ -58,6 +58,34 @@ func Summary(r Result) string {
 	return b.String()
 }
 
+// Conclusion returns the lines that [Summary] and [Describe] leave out: the nodes that broke, joined or were removed, and the
+// account of the rollout. It is for people, and its words can change.
+func Conclusion(r Result) string {
+	b := &strings.Builder{}
+	line := func(label, text string) { fmt.Fprintf(b, "%-10s %s\n", label, plain.Printable(text)) }
+	list := func(label string, matches func(*Node) bool) {
+		var names []string
+		for i := range r.Nodes {
+			if matches(&r.Nodes[i]) {
+				names = append(names, r.Nodes[i].Name)
+			}
+		}
+		if len(names) > 0 {
+			line(label, count(len(names), "node")+": "+firstNames(names))
+		}
+	}
+	list("broken", func(n *Node) bool { return n.Broken })
+	list("joined", func(n *Node) bool { return n.Joined > 0 })
+	list("removed", func(n *Node) bool { return n.Removed > 0 })
+	if r.Rollout != nil {
+		line("phase", string(r.Rollout.Phase))
+		if r.Outcome != RolledBack { // the message would ask for the undo that has just happened
+			line("next", r.Rollout.Message)
+		}
+	}
+	return b.String()
+}
+
 // String returns whether the plans passed the audit, and the budget.
 func (r AuditResult) String() string {
 	result := "passed: "
@@ -71,7 +99,7 @@ func (r AuditResult) String() string {
 func (w Wait) String() string { return cmp.Or(string(w.Reason), "-") + "  " + firstNames(w.Nodes) }
 
 func (o Outage) text(desired int) string {
-	text := fmt.Sprintf("%d of %s unavailable", o.Unavailable, count(desired, "node"))
+	text := fmt.Sprintf("%d of %s unavailable", o.Unavailable, count(cmp.Or(o.Desired, desired), "node"))
 	if o.Unavailable > 0 {
 		text += fmt.Sprintf(" at %s", o.At)
 	}

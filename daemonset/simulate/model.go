@@ -1,6 +1,7 @@
 package simulate
 
 import (
+	"errors"
 	"fmt"
 	"time"
 )
@@ -12,11 +13,17 @@ type DurationRange struct {
 	Max time.Duration `json:"max"`
 }
 
-// Model says what the scheduler and the kubelets do with pods. Its zero value is a cluster in which everything succeeds at
+// Defaults and limits of Model.
+const (
+	DefaultPeriod  = 10 * time.Minute
+	MaxNodeChanges = 10_000 // the highest value of Joins, Leaves and MaxRemovals
+)
+
+// Model says what happens to pods and nodes. Its zero value is a cluster in which everything succeeds at
 // once; see [DefaultModel].
 //
 // Everything on a node depends only on the seed, the name of the node, and the number of its earlier pods. A change on one
-// node therefore has no effect on other nodes.
+// node therefore has no effect on other nodes. The faults of new pods do not apply to the stable pods of keepStable.
 type Model struct {
 	Bind  time.Duration `json:"bind"`  // from the creation of a pod until it is bound to its node
 	Start DurationRange `json:"start"` // from there until the pod is ready
@@ -28,12 +35,33 @@ type Model struct {
 	// the image. 1 simulates a broken template.
 	StuckRate float64 `json:"stuckRate"`
 	// NodeLossRate is the share of nodes that go down when a new pod starts there, as with a broken driver or network
-	// plugin. They stay down.
+	// plugin. They stay unreachable, and get the taints that Kubernetes sets.
 	NodeLossRate float64 `json:"nodeLossRate,omitempty"`
+	// NodeNotReadyRate is the same, but the kubelet still answers. The nodes have Ready=False, and pods can stop there.
+	NodeNotReadyRate float64 `json:"nodeNotReadyRate,omitempty"`
+	// CrashRate is the share of nodes on which a new pod crashes three times, each time after 30 to 120 seconds. Then it works.
+	CrashRate float64 `json:"crashRate,omitempty"`
 	// SlowRate is the share of nodes on which Start and Stop take SlowFactor times as long.
 	SlowRate float64 `json:"slowRate"`
 	// SlowFactor has no effect if it is below 2.
 	SlowFactor int `json:"slowFactor"`
+
+	// UnreadyRate is the share of outdated pods that are not ready once, for 30 seconds.
+	UnreadyRate float64 `json:"unreadyRate,omitempty"`
+	// Joins is the number of nodes that join. Each one is a copy of a random eligible node, with a name such as new-1.
+	Joins int `json:"joins,omitempty"`
+	// Leaves is the number of random eligible nodes of the snapshot that are removed.
+	Leaves int `json:"leaves,omitempty"`
+	// Period is the time from the start in which UnreadyRate, Joins and Leaves take effect. Zero means DefaultPeriod.
+	Period time.Duration `json:"period,omitempty"`
+
+	// RemoveAfter is how long an autoscaler waits until it removes a broken node. Such a node is down, or its updated pod
+	// never becomes ready. Zero means that there is no autoscaler.
+	RemoveAfter time.Duration `json:"removeAfter,omitempty"`
+	// Replace makes the autoscaler add a working copy of each node that it removes.
+	Replace bool `json:"replace,omitempty"`
+	// MaxRemovals is how many nodes the autoscaler removes at most. Zero means the number of nodes in the snapshot.
+	MaxRemovals int `json:"maxRemovals,omitempty"`
 
 	// Resolution is the smallest step of the virtual clock. Zero or less means one second, as in the API. A longer step
 	// needs fewer syncs.
@@ -64,6 +92,8 @@ func (m Model) check() error {
 		{"start.max", m.Start.Max},
 		{"stop.min", m.Stop.Min},
 		{"stop.max", m.Stop.Max},
+		{"period", m.Period},
+		{"removeAfter", m.RemoveAfter},
 	} {
 		if d.value < 0 || d.value > longest {
 			return fmt.Errorf("simulate: model.%s is %s; want 0 to %s", d.field, d.value, longest)
@@ -76,11 +106,29 @@ func (m Model) check() error {
 		{"failureRate", m.FailureRate},
 		{"stuckRate", m.StuckRate},
 		{"nodeLossRate", m.NodeLossRate},
+		{"nodeNotReadyRate", m.NodeNotReadyRate},
+		{"crashRate", m.CrashRate},
+		{"unreadyRate", m.UnreadyRate},
 		{"slowRate", m.SlowRate},
 	} {
 		if !(r.value >= 0 && r.value <= 1) { // also true for NaN
 			return fmt.Errorf("simulate: model.%s is %v; want 0 to 1", r.field, r.value)
 		}
+	}
+	return m.checkNodeChanges()
+}
+
+func (m Model) checkNodeChanges() error {
+	for _, n := range []struct {
+		field string
+		value int
+	}{{"joins", m.Joins}, {"leaves", m.Leaves}, {"maxRemovals", m.MaxRemovals}} {
+		if n.value < 0 || n.value > MaxNodeChanges {
+			return fmt.Errorf("simulate: model.%s is %d; want 0 to %d", n.field, n.value, MaxNodeChanges)
+		}
+	}
+	if m.RemoveAfter == 0 && (m.Replace || m.MaxRemovals > 0) {
+		return errors.New("simulate: model.replace and model.maxRemovals need model.removeAfter")
 	}
 	return nil
 }

@@ -5,6 +5,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/daemonplan/daemonplan/internal/lifecycle"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -37,7 +38,8 @@ type node struct {
 	obj      *corev1.Node
 	zone     int // index in Result.Zones
 	eligible bool
-	created  int // number of pods that the simulation has created for the node
+	desired  bool // the node is eligible, or was so until a new pod took it down
+	created  int  // number of pods that the simulation has created for the node
 	pods     []*pod
 	count    podCount // of pods
 	result   Node
@@ -45,13 +47,16 @@ type node struct {
 
 // readiness returns the status of the Ready condition. A node without this condition counts as ready.
 func (n *node) readiness() corev1.ConditionStatus {
-	for i := range n.obj.Status.Conditions {
-		if c := &n.obj.Status.Conditions[i]; c.Type == corev1.NodeReady {
-			return c.Status
-		}
+	if c := lifecycle.ReadyCondition(n.obj); c != nil {
+		return c.Status
 	}
 	return corev1.ConditionTrue
 }
+
+// works reports whether the node is ready.
+func (n *node) works() bool { return n.readiness() == corev1.ConditionTrue }
+
+func (n *node) removed() bool { return n.result.Removed > 0 }
 
 // kubeletWorks reports whether pods start and stop on the node.
 func (n *node) kubeletWorks() bool { return n.readiness() != corev1.ConditionUnknown }
@@ -77,7 +82,7 @@ func (n *node) state() State {
 		return Broken
 	case len(n.pods) > 0:
 		return Stopping
-	case n.eligible:
+	case n.desired:
 		return Missing
 	}
 	return Idle

@@ -15,6 +15,15 @@ const (
 	nodeIsStuck
 	nodeIsSlow
 	nodeGoesDown
+	nodeIsNotReady
+	podCrashes
+	crashTime
+	podIsUnready
+	unreadyStart
+	nodeIsCopied
+	joinTime
+	nodeLeaves
+	leaveTime
 )
 
 // random returns a random number for a purpose. It depends only on the arguments, so that a change on one node does not

@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 
+	appsv1 "k8s.io/api/apps/v1"
+
 	"github.com/daemonplan/daemonplan/daemonset"
 )
 
@@ -39,14 +41,14 @@ func (s *simulation) observe() {
 	point := Point{At: s.now, Pods: s.podTotal}
 	for _, n := range s.nodes {
 		point.Complete += toInt(n.complete())
-		available[n.zone] += toInt(n.eligible && n.count.available())
+		available[n.zone] += toInt(n.desired && n.count.available())
 	}
 	for i := range r.Zones {
 		zone := &r.Zones[i]
-		zone.Worst = worse(zone.Worst, Outage{At: s.now, Unavailable: zone.Desired - available[i]})
+		zone.Worst = worse(zone.Worst, Outage{At: s.now, Unavailable: zone.Desired - available[i], Desired: zone.Desired})
 		point.Available += available[i]
 	}
-	r.Worst = worse(r.Worst, Outage{At: s.now, Unavailable: r.Desired - point.Available})
+	r.Worst = worse(r.Worst, Outage{At: s.now, Unavailable: r.Desired - point.Available, Desired: r.Desired})
 	r.PeakPods = max(r.PeakPods, point.Pods)
 	r.Complete = point.Complete
 	if len(r.Curve) > 0 {
@@ -73,25 +75,46 @@ func (s *simulation) reportProgress() {
 	}
 }
 
-// finish returns the result. If the simulation ended early, the argument is its outcome.
-func (s *simulation) finish(early Outcome) (Result, error) {
+// omitDesired clears Desired if it is the number at the end.
+func (o *Outage) omitDesired(atEnd int) {
+	if o.Desired == atEnd {
+		o.Desired = 0
+	}
+}
+
+// finish returns the result. If the simulation ended early, the first argument is its outcome. The strategy is for Result.Final.
+func (s *simulation) finish(early Outcome, strategy appsv1.DaemonSetUpdateStrategy) (Result, error) {
+	ds := *s.planner.DaemonSet()
+	ds.Spec.UpdateStrategy = strategy
 	s.result.Final = s.snapshot()
+	s.result.Final.Objects.DaemonSet = &ds
 	for _, n := range s.nodes {
 		s.result.Nodes = append(s.result.Nodes, n.result)
+		s.result.BrokenNodes += toInt(n.result.Broken)
 	}
-	plan, err := s.planWithReports(s.result.Final)
+	s.result.Worst.omitDesired(s.result.Desired)
+	for i, zone := range s.result.Zones {
+		s.result.Zones[i].Worst.omitDesired(zone.Desired)
+	}
+	plan, err := s.planWithReports()
 	if err != nil {
 		return Result{}, err
 	}
 	waits, complete := s.waits(plan)
-	s.result.Waits, s.result.Outcome = waits, Stalled
+	s.result.Waits, s.result.Outcome, s.result.Rollout = waits, Stalled, plan.Rollout
 	switch {
 	case early != "":
 		s.result.Outcome = early
-	case complete:
+	case complete && !s.hasHiddenDamage(plan.Rollout):
 		s.result.Outcome = Complete
 	}
 	return s.result, nil
+}
+
+// hasHiddenDamage reports whether the update has failed although it is complete on all eligible nodes.
+func (s *simulation) hasHiddenDamage(r *daemonset.Rollout) bool {
+	lostAll := s.result.Desired == 0 && s.result.BrokenNodes > 0
+	return lostAll || r != nil && (r.Incomplete > 0 || r.Phase == daemonset.NoEligibleNodes)
 }
 
 // waits groups the nodes that are not complete by the reason that the plan gives. It reports true if the rollout policy
@@ -100,9 +123,9 @@ func (s *simulation) waits(plan daemonset.Plan) (waits []Wait, leftOut bool) {
 	leftOut = true
 	byReason := map[daemonset.Reason][]string{}
 	for i := range plan.Nodes {
-		n := s.nodes[i]
+		n := s.node(plan.Nodes[i].Name)
 		reason := cmp.Or(plan.Nodes[i].Reason, plan.Reason)
-		if n.complete() || n.state() == Idle || !n.eligible && reason == daemonset.Misscheduled {
+		if n.complete() || n.state() == Idle || !n.desired && reason == daemonset.Misscheduled {
 			continue
 		}
 		byReason[reason] = append(byReason[reason], n.obj.Name)

@@ -20,7 +20,14 @@ type Result struct {
 	Syncs    int           `json:"passes"`
 	Rollback string        `json:"rollback,omitempty"` // the event of the rollback that ended the simulation
 
-	Desired  int    `json:"desired"`  // nodes that should run a pod
+	// Rollout is the account at the end, with the phase and the next step. It is nil without a rollout policy or steering.
+	Rollout *daemonset.Rollout `json:"rollout,omitempty"`
+	// BrokenNodes is the number of nodes that the update broke during the simulation, including removed ones; see Node.Broken.
+	BrokenNodes int `json:"brokenNodes,omitempty"`
+	// RecordWrites counts the updates of only the record of the rollout. Writes and Syncs leave them out.
+	RecordWrites int `json:"recordWrites,omitempty"`
+
+	Desired  int    `json:"desired"`  // nodes that should run a pod at the end, including those that a new pod took down
 	Complete int    `json:"settled"`  // of these, nodes with one available updated pod and no other at the end
 	PeakPods int    `json:"peakPods"` // most pods of the DaemonSet at a time, including terminating ones
 	Worst    Outage `json:"worst"`
@@ -52,7 +59,8 @@ const (
 // Outage is the first time at which most nodes were unavailable.
 type Outage struct {
 	At          time.Duration `json:"at"`
-	Unavailable int           `json:"unavailable"` // nodes that should run a pod and have no available one
+	Unavailable int           `json:"unavailable"`       // nodes that should run a pod and have no available one
+	Desired     int           `json:"desired,omitempty"` // nodes that should run a pod then; zero if the number is the same at the end
 }
 
 // Zone contains the nodes with the same label topology.kubernetes.io/zone.
@@ -78,7 +86,7 @@ type AuditResult struct {
 	Violations []Violation `json:"violations,omitempty"`
 }
 
-// Budget is the update strategy as numbers of nodes. Both are zero for OnDelete.
+// Budget is the update strategy as numbers of nodes, at the start. Both are zero for OnDelete.
 type Budget struct {
 	MaxUnavailable int `json:"maxUnavailable"`
 	MaxSurge       int `json:"maxSurge"`
@@ -101,6 +109,12 @@ type Node struct {
 	Slow     bool          `json:"slow,omitempty"` // see Model.SlowRate
 	States   []StatePeriod `json:"spans"`          // by time; the first starts at 0, and each lasts until the next
 	Events   []Event       `json:"story,omitempty"`
+
+	// Broken is true if a new pod took the node down, or is stuck, has failed or still crashes. For a removed node, this
+	// is the state at its removal.
+	Broken  bool          `json:"broken,omitempty"`
+	Joined  time.Duration `json:"joined,omitempty"`  // zero for a node of the snapshot; the node is Idle before
+	Removed time.Duration `json:"removed,omitempty"` // zero if the node exists at the end; the node is Idle afterwards
 }
 
 // StatePeriod is a time during which the state of a node does not change.
@@ -130,6 +144,8 @@ const (
 	Deleted   EventType = "Deleted" // the pod starts to terminate
 	Gone      EventType = "Gone"    // the pod no longer exists
 	Adopted   EventType = "Adopted"
+	Crashed   EventType = "Crashed"  // see Model.CrashRate
+	NotReady  EventType = "NotReady" // see Model.UnreadyRate
 )
 
 // Point contains the numbers of pods and nodes at one time, after all changes at this time.

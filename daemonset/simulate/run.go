@@ -1,16 +1,16 @@
 package simulate
 
 import (
+	"cmp"
 	"context" //nolint:depguard // callers must be able to stop a simulation
 	"slices"
 	"time"
-
-	appsv1 "k8s.io/api/apps/v1"
 
 	"github.com/daemonplan/daemonplan/backoff"
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
 	"github.com/daemonplan/daemonplan/expectations"
+	"github.com/daemonplan/daemonplan/rollout"
 )
 
 // Run simulates what happens to the DaemonSet of the snapshot if nothing else changes the cluster. Like a
@@ -23,7 +23,7 @@ import (
 // Pods of the snapshot that start or terminate continue by the model. If the model says that a pod should
 // have been ready or deleted more than a minute ago, the pod stays as it is. If the Ready condition of a node
 // is Unknown, no pod starts or stops there. If it is False, no pod becomes ready. Run counts the writes in
-// Snapshot.Pending as observed. Nodes change only because of Model.NodeLossRate.
+// Snapshot.Pending as observed. A pod that cannot start or has restarted twice never becomes ready.
 // If a plan contains a rollback, the simulation ends with the outcome RolledBack. To continue, call Run with
 // Result.Final and the template of the previous revision.
 //
@@ -37,7 +37,8 @@ func Run(ctx context.Context, s daemonset.Snapshot, o Options) (Result, error) {
 		return Result{}, err
 	}
 	s.Pending = expectations.Pending{}
-	if o.Steer && s.Objects.DaemonSet != nil {
+	o = o.forDaemonSet(s.Objects.DaemonSet)
+	if o.Steer && s.Objects.DaemonSet != nil && !steer.IsRequested(s.Objects.DaemonSet) {
 		s.Objects.DaemonSet = steer.WithRollingUpdate(s.Objects.DaemonSet)
 	}
 	plan, err := daemonset.Compute(s, o.Plan)
@@ -45,12 +46,14 @@ func Run(ctx context.Context, s daemonset.Snapshot, o Options) (Result, error) {
 		return Result{}, err
 	}
 	sim := newSimulation(s, o.withDefaults(), plan)
+	sim.scheduleNodeChanges()
+	sim.scheduleUnready()
 	outcome, err := sim.run(ctx)
 	if err != nil {
 		return Result{}, err
 	}
 	sim.observe() // the last changes, if the simulation ended early
-	return sim.finish(outcome)
+	return sim.finish(outcome, s.Objects.DaemonSet.Spec.UpdateStrategy)
 }
 
 // run simulates until no more changes can happen, and then returns an empty outcome. If it ends earlier, the outcome says
@@ -58,10 +61,14 @@ func Run(ctx context.Context, s daemonset.Snapshot, o Options) (Result, error) {
 func (s *simulation) run(ctx context.Context) (early Outcome, err error) {
 	mustSync, isLast := true, false
 	for {
-		if s.runTasks() || mustSync {
-			if early, err = s.syncAll(ctx); early != "" || err != nil {
-				return early, err
-			}
+		switch {
+		case s.runTasks() || mustSync:
+			early, err = s.syncAll(ctx)
+		case s.now == s.recheck || s.now == s.nextSync:
+			early, err = s.syncQuietly(ctx)
+		}
+		if early != "" || err != nil {
+			return early, err
 		}
 		s.observe()
 		s.reportProgress()
@@ -76,8 +83,8 @@ func (s *simulation) run(ctx context.Context) (early Outcome, err error) {
 		case next > s.options.Limit:
 			return s.outcomeAtLimit(next), nil
 		}
-		mustSync, isLast = next == s.nextSync, false
 		s.now = next
+		mustSync, isLast = next == s.nextSync && !s.podBreaksNow(), false
 	}
 }
 
@@ -110,12 +117,42 @@ func (s *simulation) syncAll(ctx context.Context) (early Outcome, err error) {
 	return "", nil
 }
 
+// syncQuietly is syncAll, but does not count a sync that changes only the record or the account.
+func (s *simulation) syncQuietly(ctx context.Context) (early Outcome, err error) {
+	syncs := s.result.Syncs
+	if early, err = s.syncAll(ctx); s.result.Duration < s.now {
+		s.result.Syncs = syncs
+	}
+	return early, err
+}
+
+// podBreaksNow reports whether a pod begins to count as broken, except an updated pod under maxFailed. Usually, this changes only
+// the account.
+func (s *simulation) podBreaksNow() bool {
+	breaks := func(p *pod) bool {
+		health, _ := s.health(p)
+		return health == rollout.NotReady && (s.policy.Rules.MaxFailed == nil || !s.isUpdated(p)) &&
+			s.roundUp(rollout.BrokenAt(p.obj, s.deadline()).Sub(s.result.Start)) == s.now
+	}
+	return (s.policy.Rules.LimitDamage || s.options.Steer) &&
+		slices.ContainsFunc(s.nodes, func(n *node) bool { return slices.ContainsFunc(n.pods, breaks) })
+}
+
+// deadline returns how long a pod can be not ready before it counts as broken.
+func (s *simulation) deadline() time.Duration {
+	if limit := s.policy.Rules.MaxFailed; limit != nil {
+		return limit.Deadline
+	}
+	return rollout.DefaultDeadline
+}
+
 // nextTime returns when the next task or sync is due. It returns false if there is none.
 func (s *simulation) nextTime() (at time.Duration, ok bool) {
-	if len(s.tasks) > 0 && (s.nextSync == 0 || s.tasks[0].at < s.nextSync) {
+	at = min(cmp.Or(s.nextSync, s.recheck), cmp.Or(s.recheck, s.nextSync))
+	if len(s.tasks) > 0 && (at == 0 || s.tasks[0].at < at) {
 		return s.tasks[0].at, true
 	}
-	return s.nextSync, s.nextSync > 0
+	return at, at > 0
 }
 
 // sync makes and applies a plan. It reports whether another sync at the same time can change more.
@@ -137,10 +174,7 @@ func (s *simulation) sync() (again bool, err error) {
 		s.result.Audit.Violations = append(s.result.Audit.Violations, s.audit(plan)...)
 	}
 	changed := s.apply(plan)
-	s.nextSync = s.backoffEnd()
-	if !s.policy.IsZero() && !plan.NextChange.IsZero() { // contains the ends of backoffs, too
-		s.nextSync = s.roundUp(max(plan.NextChange.Sub(s.result.Start), s.now+1))
-	}
+	s.scheduleSync(plan)
 	if plan.Rollback != nil {
 		s.result.Rollback = plan.Rollback.Event.Note
 	}
@@ -150,31 +184,16 @@ func (s *simulation) sync() (again bool, err error) {
 	return changed && s.canContinue(plan), nil
 }
 
-func (s *simulation) plan() (daemonset.Plan, error) {
-	if s.options.Steer {
-		return s.planWithReports(s.snapshot())
+// scheduleSync notes when the plan changes without an event.
+func (s *simulation) scheduleSync(plan daemonset.Plan) {
+	after := func(t time.Time) time.Duration { return s.roundUp(max(t.Sub(s.result.Start), s.now+1)) }
+	s.nextSync, s.recheck = s.backoffEnd(), 0
+	if (!s.policy.IsZero() || s.options.Steer) && !plan.NextChange.IsZero() { // contains the ends of backoffs, too
+		s.nextSync = after(plan.NextChange)
 	}
-	return s.planner.Plan(s.controllerState())
-}
-
-// planWithReports returns a plan with the reports on all nodes. With Options.Steer, it combines the plans of the DaemonSet
-// controller and of package steer.
-func (s *simulation) planWithReports(snapshot daemonset.Snapshot) (daemonset.Plan, error) {
-	if !s.options.Steer {
-		return daemonset.Compute(snapshot, s.options.Plan)
+	if r := plan.Rollout; r != nil && !r.Recheck.IsZero() && after(r.Recheck) <= s.options.Limit {
+		s.recheck = after(r.Recheck)
 	}
-	ds := *snapshot.Objects.DaemonSet
-	ds.Spec.UpdateStrategy.Type = appsv1.OnDeleteDaemonSetStrategyType
-	snapshot.Objects.DaemonSet = &ds
-	plan, err := daemonset.Compute(snapshot, s.options.Plan)
-	if err != nil {
-		return plan, err
-	}
-	ds.Status.ObservedGeneration = ds.Generation // by this plan of the DaemonSet controller
-	next, err := steer.Next(snapshot, steer.Options{Plan: s.options.Plan})
-	plan.Deletes = append(plan.Deletes, next.Plan.Deletes...)
-	plan.Nodes, plan.NextChange = next.Plan.Nodes, next.Plan.NextChange
-	return plan, err
 }
 
 // canContinue reports whether the next sync can change something without another event. A sync that creates or deletes
@@ -198,7 +217,7 @@ func (s *simulation) canContinue(plan daemonset.Plan) bool {
 func changesHistory(plan daemonset.Plan) bool {
 	return plan.Reason != "" || len(plan.Claims)+len(plan.Relabels) > 0 ||
 		slices.ContainsFunc(plan.Revisions, func(c daemonset.RevisionChange) bool {
-			return c.Op != daemonset.DeleteRevision || !slices.Equal(c.Reasons, []daemonset.Reason{daemonset.HistoryLimit})
+			return !c.OnlyRecord() && (c.Op != daemonset.DeleteRevision || !slices.Equal(c.Reasons, []daemonset.Reason{daemonset.HistoryLimit}))
 		})
 }
 

@@ -25,17 +25,25 @@ type simulation struct {
 	tasks   []task        // by time
 	result  Result        // up to now, without the fields that finish sets
 
-	planner   *daemonset.Planner // contains all objects
+	planner   *daemonset.Planner             // of the DaemonSet controller; contains all objects
+	steering  *daemonset.Planner             // of the program that steers; nil without steering
+	strategy  appsv1.DaemonSetUpdateStrategy // that the update follows
+	matcher   *placement.Matcher             // for the current template
 	backoff   backoff.Store
 	suspended []daemonset.Suspension
 	policy    rollout.Policy
 	equal     []string        // Plan.EqualHashes
-	nodes     []*node         // by name
+	nodes     []*node         // by name, including removed ones
+	strays    []*pod          // pods whose node does not exist, including deleted ones
 	pods      map[string]*pod // pods of the DaemonSet by name; nil for a deleted pod, so that no new pod gets its name
 	podTotal  int             // without deleted pods
 	created   int             // number of pods that the simulation has created
 	work      int             // see Options.Work
 	nextSync  time.Duration   // when a sync is necessary although nothing changes; zero means never
+	recheck   time.Duration   // the same, but only for the record and the account
+
+	joined       int // the number in the name of the last new node
+	removalsLeft int // see Model.MaxRemovals
 }
 
 // pod is a pod of the DaemonSet.
@@ -44,6 +52,7 @@ type pod struct {
 	node     *node       // nil if the pod has no node, or one that does not exist
 	number   int         // among the new pods of the node, from 1; zero for a pod of the snapshot
 	original bool        // the pod has not changed since the snapshot
+	restarts int32       // after simulated crashes
 }
 
 func (p *pod) terminating() bool { return p.obj.DeletionTimestamp != nil }
@@ -53,6 +62,9 @@ func (p *pod) finished() bool {
 	return p.obj.Status.Phase == corev1.PodFailed || p.obj.Status.Phase == corev1.PodSucceeded
 }
 
+// canRun reports whether a pod on a node can be ready.
+func (p *pod) canRun() bool { return !p.terminating() && !p.finished() && p.node.works() }
+
 // newSimulation returns a simulation that starts with a snapshot and its plan.
 func newSimulation(snapshot daemonset.Snapshot, o Options, plan daemonset.Plan) *simulation {
 	ds := *snapshot.Objects.DaemonSet
@@ -61,6 +73,8 @@ func newSimulation(snapshot daemonset.Snapshot, o Options, plan daemonset.Plan) 
 	s := &simulation{
 		equal:     plan.EqualHashes,
 		options:   o,
+		strategy:  ds.Spec.UpdateStrategy,
+		matcher:   placement.NewMatcher(&ds.Spec.Template.Spec, o.Plan.Placement),
 		planner:   daemonset.NewPlanner(o.Plan),
 		backoff:   backoff.Store{Policy: o.Plan.Backoff},
 		suspended: snapshot.Suspended,
@@ -73,7 +87,11 @@ func newSimulation(snapshot daemonset.Snapshot, o Options, plan daemonset.Plan) 
 			Model:        o.Model,
 		},
 	}
-	s.planner.Load(snapshot.Objects)
+	if o.Steer {
+		s.steering, s.strategy = daemonset.NewPlanner(o.steering()), rollout.WithoutSurge(s.strategy)
+		ds.Spec.UpdateStrategy.Type = appsv1.OnDeleteDaemonSetStrategyType
+	}
+	s.each(func(planner *daemonset.Planner) { planner.Load(snapshot.Objects) })
 	s.backoff.Restore(snapshot.Backoff)
 	s.loadPolicy()
 	objects := s.planner.Snapshot().Objects // by name
@@ -83,7 +101,7 @@ func newSimulation(snapshot daemonset.Snapshot, o Options, plan daemonset.Plan) 
 		n.count = s.countPods(n, nil)
 		n.result.States = []StatePeriod{{State: n.state()}}
 	}
-	budget, _ := rollout.BudgetFor(ds.Spec.UpdateStrategy, s.result.Desired) // valid, because a plan exists
+	budget, _ := rollout.BudgetFor(s.strategy, s.result.Desired) // valid, because a plan exists
 	s.result.Audit.Budget = Budget(budget)
 	return s
 }
@@ -104,32 +122,42 @@ func (s *simulation) loadPolicy() {
 
 // loadNodes loads the nodes, and counts them by zone.
 func (s *simulation) loadNodes(objects []*corev1.Node, plan daemonset.Plan) {
-	matcher := placement.NewMatcher(&s.planner.DaemonSet().Spec.Template.Spec, s.options.Plan.Placement)
 	for _, obj := range objects {
-		eligible := matcher.Decide(obj).ShouldRun()
+		eligible := s.matcher.Decide(obj).ShouldRun()
 		if s.options.Plan.Scheduling != nil { // the other pods on the node count, too
 			report, _ := plan.Node(obj.Name)
 			eligible = report.Placement.Decision.ShouldRun()
 		}
-		model := &s.options.Model
-		slow := model.SlowFactor > 1 && happens(model.SlowRate, random(s.options.Seed, nodeIsSlow, obj.Name, 0))
-		zone := obj.Labels[corev1.LabelTopologyZone]
-		s.nodes = append(s.nodes, &node{
-			obj:      obj,
-			eligible: eligible,
-			result:   Node{Name: obj.Name, Zone: zone, Eligible: eligible, Slow: slow},
-		})
+		zone := s.addNode(obj, eligible).result.Zone
 		i, found := slices.BinarySearchFunc(s.result.Zones, zone, func(z Zone, name string) int { return strings.Compare(z.Name, name) })
 		if !found {
 			s.result.Zones = slices.Insert(s.result.Zones, i, Zone{Name: zone})
 		}
-		s.result.Zones[i].Nodes++
-		s.result.Zones[i].Desired += toInt(eligible)
-		s.result.Desired += toInt(eligible)
 	}
 	for _, n := range s.nodes {
 		n.zone = slices.IndexFunc(s.result.Zones, func(z Zone) bool { return z.Name == n.result.Zone })
+		s.countNode(n, 1)
 	}
+}
+
+// addNode adds a node without pods.
+func (s *simulation) addNode(obj *corev1.Node, eligible bool) *node {
+	model := &s.options.Model
+	slow := model.SlowFactor > 1 && happens(model.SlowRate, random(s.options.Seed, nodeIsSlow, obj.Name, 0))
+	n := &node{
+		obj: obj, eligible: eligible, desired: eligible,
+		result: Node{Name: obj.Name, Zone: obj.Labels[corev1.LabelTopologyZone], Eligible: eligible, Slow: slow},
+	}
+	i, _ := s.findNode(obj.Name)
+	s.nodes = slices.Insert(s.nodes, i, n)
+	return n
+}
+
+// countNode adds a node to the totals, or subtracts it.
+func (s *simulation) countNode(n *node, by int) {
+	s.result.Zones[n.zone].Nodes += by
+	s.result.Zones[n.zone].Desired += by * toInt(n.desired)
+	s.result.Desired += by * toInt(n.desired)
 }
 
 // loadPods loads the pods that the DaemonSet owns or adopts. It leaves out pods that the selector does not match, because
@@ -145,7 +173,9 @@ func (s *simulation) loadPods(objects []*corev1.Pod) {
 		}
 		p := &pod{obj: obj, original: true}
 		if name, ok := placement.TargetNode(obj); ok && (!p.terminating() || !p.finished()) {
-			p.node = s.node(name)
+			if p.node = s.node(name); p.node == nil {
+				s.strays = append(s.strays, p)
+			}
 		}
 		s.addPod(p)
 		s.resume(p)
@@ -173,11 +203,15 @@ func (s *simulation) addPod(p *pod) {
 
 // node returns the node with that name, or nil.
 func (s *simulation) node(name string) *node {
-	i, found := slices.BinarySearchFunc(s.nodes, name, func(n *node, name string) int { return strings.Compare(n.obj.Name, name) })
-	if !found {
+	i, found := s.findNode(name)
+	if !found || s.nodes[i].removed() {
 		return nil
 	}
 	return s.nodes[i]
+}
+
+func (s *simulation) findNode(name string) (index int, found bool) {
+	return slices.BinarySearchFunc(s.nodes, name, func(n *node, name string) int { return strings.Compare(n.obj.Name, name) })
 }
 
 // isUpdated reports whether a pod has the current revision, or the generation of a DaemonSet from extensions/v1beta1.

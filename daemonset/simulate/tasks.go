@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/placement"
 	"github.com/daemonplan/daemonplan/placement/fit"
 	"github.com/daemonplan/daemonplan/rollout"
@@ -27,7 +28,7 @@ const (
 // task is something that the scheduler or a kubelet will do to a pod.
 type task struct {
 	at  time.Duration
-	pod *pod
+	pod *pod // nil for a change of nodes
 	// do reports whether the plan can change. Conditions can have changed since the task was scheduled, so it checks them.
 	do func(*simulation, *pod) bool
 }
@@ -54,7 +55,7 @@ func (s *simulation) runTasks() bool {
 	for len(s.tasks) > 0 && s.tasks[0].at <= s.now {
 		t := s.tasks[0]
 		s.tasks = s.tasks[1:]
-		if s.pods[t.pod.obj.Name] == t.pod && t.do(s, t.pod) {
+		if (t.pod == nil || s.pods[t.pod.obj.Name] == t.pod) && t.do(s, t.pod) {
 			changed = true
 			s.result.Duration = s.now
 		}
@@ -64,10 +65,6 @@ func (s *simulation) runTasks() bool {
 
 // resume schedules the next task for a pod of the snapshot.
 func (s *simulation) resume(p *pod) {
-	created := time.Duration(0)
-	if !p.obj.CreationTimestamp.IsZero() {
-		created = p.obj.CreationTimestamp.Sub(s.result.Start)
-	}
 	health, availableAt := s.health(p)
 	switch {
 	case p.node == nil:
@@ -80,10 +77,25 @@ func (s *simulation) resume(p *pod) {
 	case !availableAt.IsZero():
 		s.schedule(availableAt.Sub(s.result.Start), p, (*simulation).becomeAvailable)
 	case health != rollout.NotReady:
-	case !p.bound():
-		s.scheduleLate(created+s.options.Model.Bind, p, (*simulation).bind)
 	default:
-		s.scheduleLate(created+s.options.Model.Bind+s.duration(startTime, p), p, (*simulation).start)
+		s.resumeStart(p)
+	}
+}
+
+// resumeStart continues the start of a pod of the snapshot. A pod that is too late, cannot start or crashes stays broken.
+func (s *simulation) resumeStart(p *pod) {
+	at, next := s.options.Model.Bind, (*simulation).bind
+	if p.bound() {
+		at, next = at+s.duration(startTime, p), (*simulation).start
+	}
+	if !p.obj.CreationTimestamp.IsZero() {
+		at += p.obj.CreationTimestamp.Sub(s.result.Start)
+	}
+	switch {
+	case at > -maxDelay && !rollout.BrokenAt(p.obj, maxDelay).IsZero():
+		s.schedule(at, p, next)
+	case s.isUpdated(p):
+		s.scheduleRemoval(p.node)
 	}
 }
 
@@ -133,30 +145,47 @@ func (s *simulation) bind(p *pod) bool {
 
 // start makes a pod ready, unless the model lets it fail.
 func (s *simulation) start(p *pod) bool {
-	n, model, seed := p.node, &s.options.Model, s.options.Seed
-	isStuck := !p.original && happens(model.StuckRate, random(seed, nodeIsStuck, n.obj.Name, 0))
-	if p.terminating() || p.finished() || n.readiness() != corev1.ConditionTrue || isStuck {
+	if !p.canRun() {
 		return false
 	}
+	n, model := p.node, &s.options.Model
+	n.result.Broken = s.isUpdated(p)
 	switch {
-	case !p.original && happens(model.NodeLossRate, random(seed, nodeGoesDown, n.obj.Name, 0)):
-		s.shutDown(n)
-	case happens(model.FailureRate, random(seed, podFails, n.obj.Name, p.number)):
+	case s.hasFault(p, model.StuckRate, nodeIsStuck):
+		s.scheduleRemoval(n)
+		return false
+	case s.hasFault(p, model.NodeLossRate, nodeGoesDown):
+		s.takeDown(n, corev1.ConditionUnknown)
+	case s.hasFault(p, model.NodeNotReadyRate, nodeIsNotReady):
+		s.takeDown(n, corev1.ConditionFalse)
+	case happens(model.FailureRate, random(s.options.Seed, podFails, n.obj.Name, p.number)) && !s.isStable(p):
 		s.setStatus(p, corev1.PodFailed, corev1.ConditionFalse)
 		s.addEvent(p, Failed, "")
 	default:
-		s.setStatus(p, corev1.PodRunning, corev1.ConditionTrue)
-		s.addEvent(p, Ready, "")
-		if minReady := s.planner.DaemonSet().Spec.MinReadySeconds; minReady > 0 {
-			s.schedule(s.now+time.Duration(minReady)*time.Second, p, (*simulation).becomeAvailable)
+		n.result.Broken = false
+		if s.hasFault(p, model.CrashRate, podCrashes) {
+			s.scheduleCrash(p)
 		}
+		s.becomeReady(p)
+	}
+	return true
+}
+
+func (s *simulation) becomeReady(p *pod) bool {
+	if !p.canRun() {
+		return false
+	}
+	s.setStatus(p, corev1.PodRunning, corev1.ConditionTrue)
+	s.addEvent(p, Ready, "")
+	if minReady := s.planner.DaemonSet().Spec.MinReadySeconds; minReady > 0 {
+		s.schedule(s.now+time.Duration(minReady)*time.Second, p, (*simulation).becomeAvailable)
 	}
 	return true
 }
 
 // becomeAvailable records that a pod has been ready for minReadySeconds. Its object does not change.
 func (s *simulation) becomeAvailable(p *pod) bool {
-	if p.terminating() {
+	if health, _ := s.health(p); p.terminating() || health != rollout.Available {
 		return false
 	}
 	s.addEvent(p, Available, "")
@@ -172,7 +201,9 @@ func (s *simulation) remove(p *pod) bool {
 	}
 	s.pods[p.obj.Name] = nil
 	s.podTotal--
-	s.planner.RemovePod(types.NamespacedName{Namespace: p.obj.Namespace, Name: p.obj.Name})
+	s.each(func(planner *daemonset.Planner) {
+		planner.RemovePod(types.NamespacedName{Namespace: p.obj.Namespace, Name: p.obj.Name})
+	})
 	s.addEvent(p, Gone, "")
 	if p.node != nil {
 		p.node.pods = slices.DeleteFunc(p.node.pods, func(other *pod) bool { return other == p })
@@ -184,18 +215,6 @@ func (s *simulation) remove(p *pod) bool {
 		s.recount(p.node)
 	}
 	return true
-}
-
-// shutDown stops the kubelet of a node. Kubernetes then sets the node to Unknown and its pods to not ready.
-func (s *simulation) shutDown(n *node) {
-	n.obj = n.obj.DeepCopy()
-	n.obj.Status.Conditions = []corev1.NodeCondition{
-		{Type: corev1.NodeReady, Status: corev1.ConditionUnknown, LastTransitionTime: metav1.NewTime(s.clock())},
-	}
-	s.planner.PutNode(n.obj)
-	for _, p := range n.pods {
-		s.setStatus(p, p.obj.Status.Phase, corev1.ConditionFalse)
-	}
 }
 
 // setStatus sets the phase and the Ready condition of a pod.
@@ -214,6 +233,6 @@ func (s *simulation) update(p *pod, change func(*corev1.Pod)) {
 	obj := *p.obj
 	change(&obj)
 	p.obj, p.original = &obj, false
-	s.planner.PutPod(&obj)
+	s.each(func(planner *daemonset.Planner) { planner.PutPod(&obj) })
 	s.recount(p.node)
 }

@@ -26,17 +26,16 @@ var imports = map[string][]string{
 	"daemonset/explain":            {"daemonset", "daemonset/internal/inspect", "daemonset/internal/plain", "placement", "rollout", "rollout/policy"},
 	"daemonset/diff":               {"daemonset", "daemonset/internal/inspect", "daemonset/internal/plain", "daemonset/explain", "placement", "rollout"},
 	"daemonset/status":             {"daemonset", "daemonset/internal/inspect", "daemonset/internal/plain", "rollout", "backoff"},
-	"daemonset/simulate":           {"daemonset", "daemonset/internal/plain", "daemonset/steer", "placement", "placement/fit", "rollout", "backoff", "expectations"},
+	"daemonset/simulate":           {"daemonset", "daemonset/internal/plain", "daemonset/steer", "placement", "placement/fit", "rollout", "backoff", "expectations", "internal/lifecycle"},
 	"daemonset/steer":              {"daemonset", "daemonset/internal/condition", "rollout", "rollout/policy"},
 	"daemonset/plantest":           {"daemonset"},
 	"clusterapi":                   {"daemonset", "daemonset/events", "backoff", "expectations"}, // without placement and rollout, because it makes no decisions
 	"clusterapi/trim":              {"placement"},
 	"clusterapi/contract":          {"clusterapi", "daemonset", "placement"},
-	"clusterapi/fake":              {"clusterapi", "daemonset", "placement", "rollout", "backoff", "expectations"},
+	"clusterapi/fake":              {"clusterapi", "daemonset", "placement", "rollout", "backoff", "expectations", "internal/lifecycle"},
 }
 
-// TestImports compares the imports with the table. Examples may import all packages except internal, which is only for
-// tests.
+// TestImports compares the imports with the table. Examples may import all packages except internal.
 func TestImports(t *testing.T) {
 	var names []string
 	for _, p := range goList(t, root, "./...") {

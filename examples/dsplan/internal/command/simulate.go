@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -30,7 +31,7 @@ func runSimulate(r *run, args []string) error {
 	if err := r.parse(args); err != nil {
 		return err
 	}
-	if err := requireSingle(r.files...); err != nil {
+	if err := cmp.Or(requireSingle(r.files...), checkModelFlags(&s.options.Model)); err != nil {
 		return err
 	}
 	s.options.Plan = r.options()
@@ -100,6 +101,14 @@ func (s *simulation) simulate(ctx context.Context, ds dump.DaemonSet) {
 	case jsonOutput:
 		s.printJSON(simulationJSON{DaemonSet: name, Result: result})
 	default:
-		s.printText(name, simulate.Summary(result)+timeline(result))
+		s.printText(name, simulate.Summary(result)+conclusion(result)+timeline(result))
 	}
+}
+
+// conclusion is empty without a policy if nodes do not change, because the summary then shows all broken nodes.
+func conclusion(r simulate.Result) string {
+	if m := &r.Model; r.Rollout == nil && m.NodeLossRate+m.NodeNotReadyRate == 0 && m.Joins+m.Leaves == 0 && m.RemoveAfter == 0 {
+		return ""
+	}
+	return simulate.Conclusion(r)
 }

@@ -2,6 +2,8 @@ package command
 
 import (
 	"errors"
+	"fmt"
+	"strconv"
 	"strings"
 	"time"
 
@@ -20,6 +22,40 @@ func defineModelFlags(f *flags, o *simulate.Options) {
 	f.shareVar(&o.Model.StuckRate, "stuck")
 	f.shareVar(&o.Model.NodeLossRate, "lost")
 	f.shareVar(&o.Model.SlowRate, "slow")
+	f.shareVar(&o.Model.NodeNotReadyRate, "not-ready")
+	f.shareVar(&o.Model.CrashRate, "crash")
+	f.shareVar(&o.Model.UnreadyRate, "old-unready")
+	f.Func("join", "", func(text string) error { return parseNodeCount(text, 0, &o.Model.Joins) })
+	f.Func("leave", "", func(text string) error { return parseNodeCount(text, 0, &o.Model.Leaves) })
+	f.Func("period", "", func(text string) error { return parsePositive(text, &o.Model.Period) })
+	f.Func("remove-after", "", func(text string) error { return parsePositive(text, &o.Model.RemoveAfter) })
+	f.BoolVar(&o.Model.Replace, "replace", false, "")
+	f.Func("max-removals", "", func(text string) error { return parseNodeCount(text, 1, &o.Model.MaxRemovals) })
+}
+
+// checkModelFlags returns an error if a flag has no effect without another one.
+func checkModelFlags(m *simulate.Model) error {
+	switch {
+	case m.RemoveAfter == 0 && (m.Replace || m.MaxRemovals > 0):
+		return errors.New("-replace and -max-removals need -remove-after")
+	case m.Period > 0 && m.Joins+m.Leaves == 0 && m.UnreadyRate == 0:
+		return errors.New("-period needs -join, -leave or -old-unready")
+	}
+	return nil
+}
+
+func parseNodeCount(text string, least int, target *int) (err error) {
+	if *target, err = strconv.Atoi(text); err != nil || *target < least || *target > simulate.MaxNodeChanges {
+		return fmt.Errorf("want a number of nodes from %d to %d", least, simulate.MaxNodeChanges)
+	}
+	return nil
+}
+
+func parsePositive(text string, target *time.Duration) (err error) {
+	if *target, err = time.ParseDuration(text); err != nil || *target <= 0 {
+		return errors.New("want a duration above zero, such as 90s or 10m")
+	}
+	return nil
 }
 
 // parseRange parses a range such as "10s-30s", or a single duration such as "20s".

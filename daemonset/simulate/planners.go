@@ -1,0 +1,53 @@
+package simulate
+
+import (
+	appsv1 "k8s.io/api/apps/v1"
+
+	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/steer"
+)
+
+// forDaemonSet turns steering on if the DaemonSet asks for it. Options.Plan is then for the DaemonSet controller.
+func (o Options) forDaemonSet(ds *appsv1.DaemonSet) Options {
+	if steer.IsRequested(ds) {
+		program := steer.OptionsFor(ds, o.Plan)
+		o.Steer, o.Plan.Policy, o.Plan.NoRecord = true, program.Plan.Policy, !program.Record
+	}
+	o.Steer, o.Plan.Steer = o.Steer || o.Plan.Steer, false
+	return o
+}
+
+// steering returns the options of the program that steers.
+func (o Options) steering() daemonset.Options {
+	return steer.Options{Plan: o.Plan, Record: !o.Plan.NoRecord}.PlanOptions()
+}
+
+// each shows a change to the DaemonSet controller, and to the program that steers.
+func (s *simulation) each(change func(*daemonset.Planner)) {
+	change(s.planner)
+	if s.steering != nil {
+		change(s.steering)
+	}
+}
+
+// plan returns the next plan. With steering, it contains the changes of both programs.
+func (s *simulation) plan() (daemonset.Plan, error) {
+	state := s.controllerState()
+	plan, err := s.planner.Plan(state)
+	if err != nil || s.steering == nil || plan.Reason != "" {
+		return plan, err
+	}
+	steering, err := s.steering.Plan(state)
+	return steer.Combine(plan, steering), err
+}
+
+// planWithReports is plan with the reports on all nodes.
+func (s *simulation) planWithReports() (daemonset.Plan, error) {
+	snapshot := s.snapshot()
+	plan, err := daemonset.Compute(snapshot, s.options.Plan)
+	if err != nil || s.steering == nil || plan.Reason != "" {
+		return plan, err
+	}
+	steering, err := daemonset.Compute(snapshot, s.options.steering())
+	return steer.Combine(plan, steering), err
+}
