@@ -1,11 +1,10 @@
 package simulate
 
 import (
-	"cmp"
-	"maps"
-	"math"
 	"slices"
 	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/rollout"
@@ -16,6 +15,9 @@ type Rule string
 
 // The rules. Nodes that the rollout policy exempts do not count in MaxUnavailable, MaxSurge and PolicyBudget. A node starts
 // to update when the plan deletes its only pod, which is outdated, or creates another pod next to it.
+//
+// With a policy, a node that the update has reached counts even if it is tainted. A pod that can have taken its node down is
+// repaired without a stage or a budget.
 const (
 	// MaxUnavailable: a plan that deletes the only available pod of eligible nodes leaves at most maxUnavailable of them
 	// without an available pod. With surge or OnDelete it deletes no such pod. With daemonset.SurgeOrReplace, the limit is
@@ -28,11 +30,15 @@ const (
 	OnePod Rule = "OnePod"
 	// RightNode: no pod is created on a node that does not exist or is not eligible.
 	RightNode Rule = "RightNode"
-	// PolicyWait: no node with Terms.Wait starts, and no more nodes than Pace.Partition and Pace.Canary allow.
+	// PolicyWait: no node with Terms.Wait starts, and no more nodes than Pace.Partition and Pace.Canary allow. No node
+	// starts while too many have failed, or before the earlier stages have their evidence and approval. With keepStable, nodes
+	// without a pod get no updated one before their turn.
 	PolicyWait Rule = "PolicyWait"
 	// PolicyBudget: if nodes with an available pod start, at most Pace.Budget nodes are then unavailable or have a surge pod.
-	// In each group, Pace.PerGroup is the limit.
+	// In each group, Pace.PerGroup is the limit. Briefly unready pods wait while reached nodes fill the budget.
 	PolicyBudget Rule = "PolicyBudget"
+	// WayBack: on the way back to a stable revision, a plan without changes of pods leaves no broken pod that it can replace.
+	WayBack Rule = "WayBack"
 )
 
 // Violation is a rule that a plan does not follow.
@@ -47,7 +53,8 @@ type Violation struct {
 
 // Audit checks any plan for a snapshot against the rules. It returns nil if the plan follows them. Audit counts pods and
 // nodes itself. It reads only the creates, the deletes and the current revision of the plan, and with o.Scheduling also which
-// nodes are eligible.
+// nodes are eligible. From the record of a rollout it takes the start, the stable revisions and the chosen nodes, but it
+// checks the evidence for each stage that the plan passes.
 //
 // Nodes that lost their pod without the plan count as unavailable, but they alone are no violation.
 //
@@ -56,27 +63,38 @@ func Audit(s daemonset.Snapshot, plan daemonset.Plan, o daemonset.Options) []Vio
 	if s.Objects.DaemonSet == nil {
 		return nil
 	}
-	sim := newSimulation(s, Options{Plan: o}, plan)
+	sim := newSimulation(s, Options{Plan: o}.forDaemonSet(s.Objects.DaemonSet), plan)
 	sim.result.Syncs = 1
-	return sim.audit(plan)
+	violations := sim.audit(plan)
+	if !s.Pending.Satisfied(s.Now) { // the plan can wait for its earlier writes
+		violations = append([]Violation(nil), slices.DeleteFunc(violations, func(v Violation) bool { return v.Rule == WayBack })...)
+	}
+	return violations
 }
 
 // audit contains what the rules compare.
 type audit struct {
-	// These fields count eligible nodes before the plan.
-	progress rollout.Progress
-	started  int            // nodes on which the update has started
-	surging  int            // see podCount.surging
-	used     map[string]int // unavailable or surging nodes by Terms.Group; all nodes are in the group ""
+	*attempt // nil without a rollout policy and without steering
 
-	// These fields contain the names of nodes that the plan changes.
-	unavailable []string            // nodes that lose their only available pod
-	surge       []string            // nodes that get a pod next to an available one
-	occupied    []string            // nodes that get a pod although they have one
-	ineligible  []string            // nodes that get a pod although they are not eligible
-	starting    []string            // nodes that start to update
-	waiting     []string            // nodes that start to update in spite of Terms.Wait
-	updating    map[string][]string // nodes with an available pod that start to update, by Terms.Group
+	nodes  []view
+	budget rollout.Budget // for the nodes that are eligible now
+	idle   bool           // the plan changes no pod, and gives no reason for that
+
+	// These fields count eligible and reached nodes before the plan.
+	progress  rollout.Progress
+	started   int            // nodes on which the update has started
+	lacking   int            // nodes that use maxUnavailable
+	surging   int            // nodes that use maxSurge
+	disrupted int            // reached nodes without an available updated pod
+	used      map[string]int // unavailable or surging nodes by Terms.Group; all nodes are in the group ""
+
+	// These fields contain nodes that the plan changes.
+	unavailable []string // nodes that lose their only available pod
+	surge       []string // nodes that get a pod next to an available one
+	occupied    []string // nodes that get a pod although they have one
+	ineligible  []string // nodes that get a pod although they are not eligible
+	starting    []*view  // nodes that start to update
+	filled      []*view  // nodes without a pod that get an updated one under keepStable
 
 	excess int // nodes that lose their only available pod, but had two pods
 }
@@ -84,12 +102,49 @@ type audit struct {
 // nodeChange contains the changes of a plan on one node.
 type nodeChange struct {
 	creates int
+	stable  bool // a new pod has the stable template
 	deletes []*pod
 }
 
 // audit checks the next plan against the rules.
 func (s *simulation) audit(plan daemonset.Plan) []Violation {
-	a := audit{used: map[string]int{}, updating: map[string][]string{}}
+	s.followAttempt(plan)
+	a := audit{attempt: s.attempt, nodes: s.views(), used: map[string]int{}}
+	a.idle = len(plan.Creates)+len(plan.Deletes) == 0 && plan.Reason == "" && plan.Rollout != nil &&
+		plan.Rollout.Phase != rollout.Phase(daemonset.UnreadableRecord) && plan.Rollout.Phase != rollout.Phase(daemonset.InvalidPolicy)
+	eligible := 0
+	for _, n := range s.nodes {
+		eligible += toInt(n.eligible)
+	}
+	a.budget, _ = rollout.BudgetFor(s.strategy, eligible) // valid, because a plan exists
+	changes := s.changesOf(plan, &a)
+	for i := range a.nodes {
+		v := &a.nodes[i]
+		if v.wanted || v.reached {
+			a.addNode(v)
+		}
+		if change, ok := changes[v.node]; ok {
+			a.addDeletes(v, s.countPods(v.node, change.deletes))
+			a.addCreates(v, change)
+			a.addStart(v, change)
+		}
+	}
+	return append(s.checkPolicy(&a), s.checkStrategy(&a)...)
+}
+
+// followAttempt keeps simulation.attempt current.
+func (s *simulation) followAttempt(plan daemonset.Plan) {
+	if s.policy.IsZero() && !s.options.Steer || s.strategy.Type == appsv1.OnDeleteDaemonSetStrategyType || plan.Revision.Hash == "" {
+		return
+	}
+	if s.attempt == nil || s.attempt.Hashes[0] != plan.Revision.Hash {
+		s.attempt = s.loadAttempt(s.planner.Snapshot().Objects.Revisions, plan)
+	}
+	s.attempt.follow(plan)
+}
+
+// changesOf groups the changes of a plan by node. It adds pods on missing nodes to the audit.
+func (s *simulation) changesOf(plan daemonset.Plan, a *audit) map[*node]nodeChange {
 	changes := map[*node]nodeChange{}
 	for _, c := range plan.Creates {
 		n := s.node(c.Node)
@@ -99,6 +154,7 @@ func (s *simulation) audit(plan daemonset.Plan) []Violation {
 		}
 		change := changes[n]
 		change.creates++
+		change.stable = a.keepsStable() && c.Template != nil && hashOf(c.Template.Labels) != plan.Revision.Hash
 		changes[n] = change
 	}
 	for _, d := range plan.Deletes {
@@ -108,115 +164,97 @@ func (s *simulation) audit(plan daemonset.Plan) []Violation {
 			changes[p.node] = change
 		}
 	}
-	for _, n := range s.nodes {
-		var terms rollout.Terms
-		if n.eligible {
-			terms = s.terms(n)
-			a.addNode(n, terms)
-		}
-		if change, ok := changes[n]; ok {
-			a.addDeletes(n, terms, s.countPods(n, change.deletes))
-			a.addCreates(n, terms, change.creates, s.result.Audit.Budget.MaxSurge > 0)
-			if n.eligible && n.count.total() == 1 && n.count.outdated == 1 {
-				a.addStart(n, terms)
-			}
-		}
-	}
-	return append(s.checkPolicy(&a), s.checkStrategy(&a)...)
+	return changes
 }
 
-// terms returns the terms of the rollout policy for a node.
-func (s *simulation) terms(n *node) rollout.Terms {
-	if s.policy.Node == nil {
-		return rollout.Terms{}
-	}
-	attempt := &rollout.Attempt{Hashes: append([]string{s.result.Revision.Hash}, s.equal...)}
-	pods := make([]rollout.Pod, len(n.pods))
-	for i, p := range n.pods {
-		health, _ := s.health(p)
-		pods[i] = rollout.Pod{Name: p.obj.Name, UID: p.obj.UID, Updated: s.isUpdated(p), Health: health, Terminating: p.terminating(), Object: p.obj, Attempt: attempt}
-	}
-	return s.policy.Node(n.obj, pods, s.clock())
+func (a *audit) keepsStable() bool  { return a.attempt != nil && a.stable != nil }
+func (a *audit) limitsDamage() bool { return a.attempt != nil && a.Rules.LimitDamage }
+
+// needsBudget reports whether the node can lose its available pod only within the budget.
+func (a *audit) needsBudget(v *view) bool {
+	return v.wanted && !v.terms.Exempt && (a.attempt == nil || !a.repairs(v))
 }
 
-// addNode counts an eligible node before the plan.
-func (a *audit) addNode(n *node, terms rollout.Terms) {
-	hasUpdated := n.count.updated+n.count.finishedUpdated > 0
-	isOutdated := n.count.total() > 0 && !hasUpdated
+// addNode counts an eligible or reached node before the plan.
+func (a *audit) addNode(v *view) {
+	isOutdated := !v.hasUpdated() && (v.count.total() > 0 || a.keepsStable())
 	a.progress.Desired++
 	a.progress.Outdated += toInt(isOutdated)
-	if terms.Exempt {
+	if !v.counts() {
 		return
 	}
-	isComplete := n.count.ready && hasUpdated && n.count.total() == 1
-	a.progress.Complete += toInt(isComplete && !terms.Pending)
-	a.progress.Pending += toInt(isComplete && terms.Pending)
-	a.progress.Unavailable += toInt(!n.count.ready)
-	a.progress.Failed += toInt(terms.Failed)
-	a.progress.Canaries += toInt(terms.Rank < 0)
+	a.progress.Complete += toInt(v.done() && !v.terms.Pending)
+	a.progress.Pending += toInt(v.done() && v.terms.Pending)
+	a.progress.Unavailable += toInt(!v.available())
+	a.progress.Failed += toInt(v.terms.Failed)
+	a.progress.Canaries += toInt(v.terms.Rank < 0)
 	a.started += toInt(!isOutdated)
-	a.surging += toInt(n.count.surging())
-	if !n.count.ready || n.count.surging() {
-		for _, group := range groups(terms) {
+	a.addUse(v)
+}
+
+// addUse counts the budgets that a node uses.
+func (a *audit) addUse(v *view) {
+	isDamaged := a.limitsDamage() && v.reached && !v.available()
+	a.lacking += toInt(isDamaged || v.wanted && !v.count.ready)
+	a.surging += toInt(isDamaged || v.wanted && v.count.surging())
+	a.disrupted += toInt(v.reached && !v.done())
+	if !v.available() || v.count.surging() {
+		for _, group := range groups(v.terms) {
 			a.used[group]++
 		}
 	}
 }
 
-// groups returns the groups whose budget a node uses.
-func groups(terms rollout.Terms) []string { return slices.Compact([]string{"", terms.Group}) }
-
 // addDeletes adds the effect of deleted pods. The argument after counts the pods that stay.
-func (a *audit) addDeletes(n *node, terms rollout.Terms, after podCount) {
-	if !n.eligible || terms.Exempt {
+func (a *audit) addDeletes(v *view, after podCount) {
+	if !a.needsBudget(v) || !v.eligible && v.hasUpdated() {
 		return
 	}
-	losesAvailable := n.count.available() && !after.available()
-	switch hasExcess := n.count.updated+n.count.outdated > 1; {
-	case losesAvailable && hasExcess: // the plan can choose which pod it keeps
+	losesAvailable := v.count.available() && !after.available()
+	switch hasExcess := v.count.updated+v.count.outdated > 1; {
+	case !losesAvailable:
+	case hasExcess: // the plan can choose which pod it keeps
 		a.excess++
-	case losesAvailable:
-		a.unavailable = append(a.unavailable, n.obj.Name)
+	case v.eligible || a.budget.MaxSurge == 0: // a node that the new template excludes cannot surge
+		a.unavailable = append(a.unavailable, v.obj.Name)
 	}
-	if n.count.surging() && !after.surging() {
-		a.surging--
-	}
+	a.surging -= toInt(v.count.surging() && !after.surging())
 }
 
 // addCreates adds the effect of new pods.
-func (a *audit) addCreates(n *node, terms rollout.Terms, creates int, hasSurge bool) { //nolint:revive // hasSurge is a value
-	pods := n.count.updated
-	if !hasSurge {
-		pods += n.count.outdated
+func (a *audit) addCreates(v *view, change nodeChange) {
+	pods, eligible := v.count.updated, v.eligible
+	if a.budget.MaxSurge == 0 || change.stable {
+		pods += v.count.outdated
+	}
+	if change.stable {
+		eligible = v.stableRuns
 	}
 	switch {
-	case creates == 0:
-	case !n.eligible:
-		a.ineligible = append(a.ineligible, n.obj.Name)
-	case creates+pods > 1:
-		a.occupied = append(a.occupied, n.obj.Name)
-	case n.count.available() && !terms.Exempt:
-		a.surge = append(a.surge, n.obj.Name)
+	case change.creates == 0:
+	case !eligible:
+		a.ineligible = append(a.ineligible, v.obj.Name)
+	case change.creates+pods > 1:
+		a.occupied = append(a.occupied, v.obj.Name)
+	case v.count.available() && a.needsBudget(v):
+		a.surge = append(a.surge, v.obj.Name)
 	}
 }
 
-// addStart adds a node that starts to update.
-func (a *audit) addStart(n *node, terms rollout.Terms) {
-	a.starting = append(a.starting, n.obj.Name)
-	if terms.Wait != "" {
-		a.waiting = append(a.waiting, n.obj.Name)
-	}
-	if n.count.ready && !terms.Exempt {
-		for _, group := range groups(terms) {
-			a.updating[group] = append(a.updating[group], n.obj.Name)
-		}
+// addStart adds a changed node if the update starts there.
+func (a *audit) addStart(v *view, change nodeChange) {
+	switch {
+	case v.wanted && v.count.total() == 1 && v.count.outdated == 1:
+		a.starting = append(a.starting, v)
+	case a.keepsStable() && v.count.total() == 0 && change.creates > 0 && !change.stable:
+		a.filled = append(a.filled, v)
 	}
 }
 
 // checkStrategy checks the rules of the update strategy.
 func (s *simulation) checkStrategy(a *audit) []Violation {
-	budget := s.result.Audit.Budget
-	limit, unavailable := budget.MaxUnavailable, a.progress.Unavailable+a.excess+len(a.unavailable)
+	budget := a.budget
+	limit, unavailable := budget.MaxUnavailable, a.lacking+a.excess+len(a.unavailable)
 	switch {
 	case budget.MaxSurge == 0:
 	case s.options.Plan.Surge == daemonset.SurgeOrReplace:
@@ -230,30 +268,6 @@ func (s *simulation) checkStrategy(a *audit) []Violation {
 		s.violation(OnePod, 0, len(a.occupied), a.occupied),
 		s.violation(RightNode, 0, len(a.ineligible), a.ineligible),
 	)
-}
-
-// checkPolicy checks the rules of the rollout policy.
-func (s *simulation) checkPolicy(a *audit) []Violation {
-	if s.policy.IsZero() {
-		return nil
-	}
-	pace := rollout.All(s.policy).Update(a.progress, s.clock()) // All replaces a nil function
-	allowed := a.progress.Outdated - pace.Partition
-	if a.progress.Complete < pace.Canary {
-		allowed = min(allowed, pace.Canary-a.started)
-	}
-	violations := slices.Concat(
-		s.violation(PolicyWait, 0, len(a.waiting), a.waiting),
-		s.violation(PolicyWait, max(allowed, 0), len(a.starting), a.starting),
-	)
-	for _, group := range slices.Sorted(maps.Keys(a.updating)) {
-		limit, nodes := pace.PerGroup, a.updating[group]
-		if group == "" {
-			limit = pace.Budget
-		}
-		violations = append(violations, s.violation(PolicyBudget, cmp.Or(limit, math.MaxInt), a.used[group]+len(nodes), nodes)...)
-	}
-	return violations
 }
 
 // violation returns a violation if the plan changes nodes and exceeds the limit.

@@ -182,6 +182,7 @@ func randomPolicy(seed uint64) rollout.Policy {
 			}
 		},
 		Update: func(p rollout.Progress, now time.Time) rollout.Pace {
+			p.Attempt = nil                 // its address differs
 			r := random(now, fmt.Sprint(p)) // so that the audit must count exactly what the plan counts
 			return rollout.Pace{
 				Partition: max(r.IntN(16)-8, 0),

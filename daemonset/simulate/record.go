@@ -100,6 +100,9 @@ func (s *simulation) finish(early Outcome, strategy appsv1.DaemonSetUpdateStrate
 	if err != nil {
 		return Result{}, err
 	}
+	if early == "" && plan.Rollout != nil { // the last plan can be wrong because it does nothing
+		s.result.Audit.Violations = append(s.result.Audit.Violations, s.audit(plan)...)
+	}
 	waits, complete := s.waits(plan)
 	s.result.Waits, s.result.Outcome, s.result.Rollout = waits, Stalled, plan.Rollout
 	switch {
@@ -127,6 +130,9 @@ func (s *simulation) waits(plan daemonset.Plan) (waits []Wait, leftOut bool) {
 		reason := cmp.Or(plan.Nodes[i].Reason, plan.Reason)
 		if n.complete() || n.state() == Idle || !n.desired && reason == daemonset.Misscheduled {
 			continue
+		}
+		if reason == daemonset.Misscheduled { // the taint is only a consequence of the new pod
+			reason = daemonset.PodNotReady
 		}
 		byReason[reason] = append(byReason[reason], n.obj.Name)
 		leftOut = leftOut && plan.Nodes[i].Exempt

@@ -169,8 +169,8 @@ func (s *simulation) sync() (again bool, err error) {
 			s.recount(n)
 		}
 	}
-	if len(plan.Creates)+len(plan.Deletes) > 0 {
-		s.result.Audit.Plans++
+	if changesPods := len(plan.Creates)+len(plan.Deletes) > 0; changesPods || plan.Rollout != nil && len(plan.Revisions) > 0 {
+		s.result.Audit.Plans += toInt(changesPods)
 		s.result.Audit.Violations = append(s.result.Audit.Violations, s.audit(plan)...)
 	}
 	changed := s.apply(plan)

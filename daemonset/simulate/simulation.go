@@ -32,6 +32,8 @@ type simulation struct {
 	backoff   backoff.Store
 	suspended []daemonset.Suspension
 	policy    rollout.Policy
+	attempt   *attempt        // for the audit
+	selector  labels.Selector // of the DaemonSet
 	equal     []string        // Plan.EqualHashes
 	nodes     []*node         // by name, including removed ones
 	strays    []*pod          // pods whose node does not exist, including deleted ones
@@ -167,8 +169,9 @@ func (s *simulation) loadPods(objects []*corev1.Pod) {
 	if err != nil {
 		return // not possible, because a plan exists
 	}
+	s.selector = selector
 	for _, obj := range objects {
-		if !s.canClaim(obj) || !selector.Matches(labels.Set(obj.Labels)) {
+		if !s.selects(&obj.ObjectMeta) {
 			continue
 		}
 		p := &pod{obj: obj, original: true}
@@ -182,13 +185,18 @@ func (s *simulation) loadPods(objects []*corev1.Pod) {
 	}
 }
 
-// canClaim reports whether the DaemonSet owns a pod, or can adopt it.
-func (s *simulation) canClaim(obj *corev1.Pod) bool {
+// selects reports whether a pod or revision belongs to the DaemonSet after the first plan.
+func (s *simulation) selects(obj *metav1.ObjectMeta) bool {
+	return s.canClaim(obj) && s.selector.Matches(labels.Set(obj.Labels))
+}
+
+// canClaim reports whether the DaemonSet owns an object, or can adopt it.
+func (s *simulation) canClaim(obj *metav1.ObjectMeta) bool {
 	ds := s.result.DaemonSetRef
 	if metav1.GetControllerOfNoCopy(obj) == nil {
 		return obj.Namespace == ds.Namespace && obj.DeletionTimestamp == nil
 	}
-	owner, ok := s.options.Plan.OwnerOf(obj)
+	owner, ok := s.options.Plan.OwnerOf(&corev1.Pod{ObjectMeta: *obj})
 	return ok && owner == ds
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/simulate"
+	"github.com/daemonplan/daemonplan/daemonset/steer"
 
 	"github.com/daemonplan/daemonplan/examples/dsplan/internal/dump"
 	"github.com/daemonplan/daemonplan/examples/dsplan/internal/picture"
@@ -101,13 +102,16 @@ func (s *simulation) simulate(ctx context.Context, ds dump.DaemonSet) {
 	case jsonOutput:
 		s.printJSON(simulationJSON{DaemonSet: name, Result: result})
 	default:
-		s.printText(name, simulate.Summary(result)+conclusion(result)+timeline(result))
+		s.printText(name, simulate.Summary(result)+s.conclusion(result)+timeline(result))
 	}
 }
 
 // conclusion is empty without a policy if nodes do not change, because the summary then shows all broken nodes.
-func conclusion(r simulate.Result) string {
-	if m := &r.Model; r.Rollout == nil && m.NodeLossRate+m.NodeNotReadyRate == 0 && m.Joins+m.Leaves == 0 && m.RemoveAfter == 0 {
+func (s *simulation) conclusion(r simulate.Result) string {
+	ds, m := r.Final.Objects.DaemonSet, &r.Model
+	policy, err := s.options.Plan.Policy(ds)
+	hasPolicy := err != nil || !policy.IsZero() || steer.IsRequested(ds)
+	if !hasPolicy && m.NodeLossRate+m.NodeNotReadyRate == 0 && m.Joins+m.Leaves == 0 && m.RemoveAfter == 0 {
 		return ""
 	}
 	return simulate.Conclusion(r)

@@ -1,0 +1,99 @@
+package simulate
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"slices"
+
+	appsv1 "k8s.io/api/apps/v1"
+
+	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/placement"
+	"github.com/daemonplan/daemonplan/rollout"
+)
+
+// attempt is what the audit remembers about an update with a rollout policy. It believes the record about the start, the stable
+// revisions and the chosen nodes. It decides itself which stages have passed, and which failed nodes work again.
+type attempt struct {
+	rollout.Attempt
+	recorded bool               // whether a record exists
+	passed   int                // stages for which the audit has seen evidence, or which had passed in the snapshot
+	failed   []rollout.Digest   // Record.Failed before the plan
+	stable   *placement.Matcher // for the stable template; nil unless keepStable applies
+}
+
+// recordOf returns the record of a revision. It returns false if there is no readable one.
+func recordOf(revision *appsv1.ControllerRevision) (rollout.Record, bool) {
+	record, err := rollout.ParseRecord([]byte(revision.Annotations[daemonset.RecordAnnotation]))
+	return record, err == nil
+}
+
+// loadAttempt reads the attempt from the revisions of the snapshot and from the first plan.
+func (s *simulation) loadAttempt(revisions []*appsv1.ControllerRevision, plan daemonset.Plan) *attempt {
+	a := &attempt{Attempt: rollout.Attempt{Hashes: append([]string{plan.Revision.Hash}, plan.EqualHashes...), Rules: s.policy.Rules}}
+	a.Names = []string{attemptName(plan.Revision.Hash, plan.Revision.Number)}
+	if s.options.Steer {
+		a.Rules.SkipIneligible, a.Rules.LimitDamage = true, true
+	}
+	if plan.Rollout != nil {
+		a.Record.Stable = plan.Rollout.Stable
+	}
+	revisions = slices.DeleteFunc(slices.Clone(revisions), func(r *appsv1.ControllerRevision) bool { return !s.selects(&r.ObjectMeta) })
+	slices.SortStableFunc(revisions, func(x, y *appsv1.ControllerRevision) int { return cmp.Compare(y.Revision, x.Revision) })
+	for _, r := range revisions { // back to the last other template
+		if !slices.Contains(a.Hashes, hashOf(r.Labels)) {
+			break
+		}
+		a.Names = append(a.Names, attemptName(hashOf(r.Labels), r.Revision))
+		if record, ok := recordOf(r); ok && !a.recorded && record.Attempt == r.Revision && !s.options.Plan.NoRecord {
+			a.Record, a.recorded, a.passed = record, true, record.Passed
+		}
+	}
+	a.stable = s.stableMatcher(revisions, a)
+	return a
+}
+
+func attemptName(hash string, number int64) string { return fmt.Sprintf("%s/%d", hash, number) }
+
+func hashOf(labels map[string]string) string { return labels[appsv1.ControllerRevisionHashLabelKey] }
+
+// stableMatcher returns the value of attempt.stable.
+func (s *simulation) stableMatcher(revisions []*appsv1.ControllerRevision, a *attempt) *placement.Matcher {
+	if s.options.Steer || !a.Rules.KeepStable && !a.Record.KeepStable {
+		return nil
+	}
+	for _, r := range revisions {
+		var patch appsv1.DaemonSet
+		if hash := hashOf(r.Labels); hash != "" && hash == a.Record.Stable && json.Unmarshal(r.Data.Raw, &patch) == nil {
+			return placement.NewMatcher(&patch.Spec.Template.Spec, s.options.Plan.Placement)
+		}
+	}
+	return nil
+}
+
+// follow reads the record that a plan writes.
+func (a *attempt) follow(plan daemonset.Plan) {
+	a.failed = a.Record.Failed
+	for _, c := range plan.Revisions {
+		if record, ok := recordOf(c.Revision); ok && c.Revision.Name == plan.Revision.Name && record.Attempt == plan.Revision.Number {
+			a.Record, a.recorded = record, true
+		}
+	}
+	if !a.recorded && plan.Rollout != nil {
+		a.Record.Stable = plan.Rollout.Stable
+	}
+	a.StableHashes = []string{a.Record.Stable}
+	if a.IsWayBack() || a.recorded && !a.Record.KeepStable {
+		a.stable = nil
+	}
+}
+
+// listed reports whether a list of the record contains the node.
+func listed(list []rollout.Digest, node string) bool {
+	if len(list) == 0 {
+		return false
+	}
+	_, found := slices.BinarySearch(list, rollout.DigestOf(node))
+	return found
+}

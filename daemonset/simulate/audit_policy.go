@@ -1,0 +1,96 @@
+package simulate
+
+import (
+	"cmp"
+	"maps"
+	"math"
+	"slices"
+
+	"github.com/daemonplan/daemonplan/placement"
+	"github.com/daemonplan/daemonplan/rollout"
+)
+
+// checkPolicy checks the rules of the rollout policy.
+func (s *simulation) checkPolicy(a *audit) []Violation {
+	if a.attempt == nil {
+		return nil
+	}
+	a.progress.Attempt = &a.Attempt
+	pace := rollout.All(s.policy).Update(a.progress, s.clock()) // All replaces a nil function
+	allowed := a.progress.Outdated - pace.Partition
+	if a.progress.Complete < pace.Canary {
+		allowed = min(allowed, pace.Canary-a.started)
+	}
+	if a.tooManyFailed() {
+		allowed = 0
+	}
+	waiting := a.startingWith(func(v *view) bool {
+		return v.terms.Wait != "" || (v.skipped || pace.OnlyRepairs != "") && !a.repairs(v)
+	})
+	return slices.Concat(
+		s.violation(PolicyWait, 0, len(waiting), waiting),
+		s.violation(PolicyWait, max(allowed, 0), len(a.starting), a.startingWith(func(*view) bool { return true })),
+		s.checkStages(a), s.checkBudgets(a, pace), s.checkUnready(a), s.checkWayBack(a, pace),
+	)
+}
+
+// startingWith returns the names of the nodes that start to update and have a property.
+func (a *audit) startingWith(has func(*view) bool) (names []string) {
+	for _, v := range a.starting {
+		if has(v) {
+			names = append(names, v.obj.Name)
+		}
+	}
+	return names
+}
+
+// groups returns the groups whose budget a node uses.
+func groups(terms rollout.Terms) []string { return slices.Compact([]string{"", terms.Group}) }
+
+// checkBudgets checks Pace.Budget and Pace.PerGroup.
+func (s *simulation) checkBudgets(a *audit, pace rollout.Pace) (violations []Violation) {
+	updating := map[string][]string{}
+	for _, v := range a.starting {
+		if v.count.ready && !v.terms.Exempt && !a.repairs(v) {
+			for _, group := range groups(v.terms) {
+				updating[group] = append(updating[group], v.obj.Name)
+			}
+		}
+	}
+	for _, group := range slices.Sorted(maps.Keys(updating)) {
+		limit, nodes := pace.PerGroup, updating[group]
+		if group == "" {
+			limit = pace.Budget
+		}
+		violations = append(violations, s.violation(PolicyBudget, cmp.Or(limit, math.MaxInt), a.used[group]+len(nodes), nodes)...)
+	}
+	return violations
+}
+
+// checkUnready checks that briefly unready pods do not let the update spread faster.
+func (s *simulation) checkUnready(a *audit) []Violation {
+	nodes := a.startingWith(func(v *view) bool {
+		return a.Rules.LimitDamage && !v.count.ready && !v.broken && !v.terms.Exempt && !a.repairs(v)
+	})
+	return s.violation(PolicyBudget, cmp.Or(a.budget.MaxSurge, a.budget.MaxUnavailable), a.disrupted+len(nodes), nodes)
+}
+
+// checkWayBack checks that an idle plan leaves no broken pod on the way back. With surge, a new pod can lack room.
+func (s *simulation) checkWayBack(a *audit, pace rollout.Pace) []Violation {
+	isLimited := pace.Partition > 0 || pace.Canary > 0 || pace.InOrder
+	if !a.idle || !a.IsWayBack() || isLimited || a.budget.MaxSurge > 0 {
+		return nil
+	}
+	var nodes []string
+	for i := range a.nodes {
+		if v := &a.nodes[i]; v.broken && a.repairs(v) && v.canStart() {
+			nodes = append(nodes, v.obj.Name)
+		}
+	}
+	return s.violation(WayBack, 0, len(nodes), nodes)
+}
+
+// canStart reports whether nothing on the node itself delays its update.
+func (v *view) canStart() bool {
+	return v.eligible && len(v.pods) == 1 && v.count.outdated == 1 && v.terms.Wait == "" && !placement.IsShuttingDown(v.obj)
+}

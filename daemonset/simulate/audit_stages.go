@@ -1,0 +1,150 @@
+package simulate
+
+import (
+	"slices"
+
+	"k8s.io/apimachinery/pkg/labels"
+
+	"github.com/daemonplan/daemonplan/rollout"
+)
+
+// countNodes returns the number of nodes that count for the limits and have a property.
+func (a *audit) countNodes(has func(*view) bool) int {
+	total := 0
+	for i := range a.nodes {
+		total += toInt(a.nodes[i].counts() && has(&a.nodes[i]))
+	}
+	return total
+}
+
+// openStage returns the first stage without evidence, or nil. A stage that has had its evidence stays passed.
+func (a *audit) openStage() *rollout.Stage {
+	switch {
+	case a.IsWayBack() || len(a.Rules.Stages) == 0:
+		return nil
+	case !a.IsApproved(a.Rules.Approval):
+		a.passed = 0
+		return a.Rules.Stages[0]
+	}
+	for ; a.passed < len(a.Rules.Stages); a.passed++ {
+		if stage := a.Rules.Stages[a.passed]; !a.hasEvidence(stage) {
+			return stage
+		}
+	}
+	return nil
+}
+
+// hasEvidence reports whether no node fails, and the members of the stage have baked.
+func (a *audit) hasEvidence(stage *rollout.Stage) bool {
+	baked, awaited, needed := 0, 0, toInt(a.passed == 0)
+	if stage.Selector == nil {
+		needed = max(needed, min(a.size(stage), a.countNodes(func(v *view) bool { return v.eligible })))
+	}
+	for i := range a.nodes {
+		switch v := &a.nodes[i]; {
+		case v.failing:
+			return false
+		case !v.counts() || !a.isMember(v, stage):
+		case v.done() && !v.down && !v.terms.Pending:
+			baked++
+		default:
+			awaited += toInt(a.waitsFor(v, stage))
+		}
+	}
+	return awaited == 0 && baked >= needed
+}
+
+func (a *audit) size(stage *rollout.Stage) int {
+	size, _ := rollout.Scale(&stage.Nodes, 0, a.progress.Desired) // an invalid number allows no node
+	return size
+}
+
+// isMember reports whether a node belongs to a stage. Without a record, any reached node can have been chosen.
+func (a *attempt) isMember(v *view, stage *rollout.Stage) bool {
+	if stage.Selector != nil {
+		return !v.removed() && stage.Selector.Matches(labels.Set(v.obj.Labels))
+	}
+	return v.chosen || !a.recorded && v.reached
+}
+
+// waitsFor reports whether a stage must wait for a member that has not baked.
+func (a *attempt) waitsFor(v *view, stage *rollout.Stage) bool {
+	if stage.Selector == nil {
+		chooses := func(later *rollout.Stage) bool { return later.Selector == nil }
+		return a.recorded && !slices.ContainsFunc(a.Rules.Stages[a.passed+1:], chooses) // such a stage can have chosen the node
+	}
+	return v.count.outdated > 0 || !a.isNew(v)
+}
+
+// isNew reports whether the node can have joined during the attempt.
+func (a *attempt) isNew(v *view) bool { return v.obj.CreationTimestamp.After(a.Record.Started) }
+
+func (a *attempt) belongsToAny(v *view, stages []*rollout.Stage) bool {
+	return slices.ContainsFunc(stages, func(stage *rollout.Stage) bool { return a.isMember(v, stage) })
+}
+
+// checkStages checks that nodes get the new template only in their turn.
+func (s *simulation) checkStages(a *audit) []Violation {
+	stage := a.openStage()
+	if stage == nil {
+		return nil
+	}
+	var members, others []string
+	early := toInt(a.disrupted == 0) // one broken pod can free the budget
+	for _, v := range a.starting {
+		switch {
+		case a.repairs(v) || a.belongsToAny(v, a.Rules.Stages[:a.passed]):
+		case v.broken && early > 0 && !a.isMember(v, stage):
+			early--
+		case a.canJoin(v, stage):
+			members = append(members, v.obj.Name)
+		default:
+			others = append(others, v.obj.Name)
+		}
+	}
+	others = append(others, a.filledEarly()...)
+	return append(s.violation(PolicyWait, 0, len(others), others), s.violation(PolicyWait, a.room(stage), len(members), members)...)
+}
+
+func (a *attempt) canJoin(v *view, stage *rollout.Stage) bool {
+	return a.isMember(v, stage) || stage.Selector == nil && !a.recorded
+}
+
+// filledEarly returns the nodes without a pod that get the new template, although keepStable promises the stable one.
+func (a *audit) filledEarly() (names []string) {
+	for _, v := range a.filled {
+		if !v.downBefore && !listed(a.Record.Early, v.obj.Name) &&
+			!slices.ContainsFunc(a.Rules.Stages[:a.passed+1], func(stage *rollout.Stage) bool { return a.canJoin(v, stage) }) {
+			names = append(names, v.obj.Name)
+		}
+	}
+	return names
+}
+
+// room returns how many more members of a stage can start. Removed members are replaced only up to twice its size.
+func (a *audit) room(stage *rollout.Stage) int {
+	if stage.Selector != nil {
+		return rollout.AllNodes
+	}
+	size := a.size(stage)
+	if stage.Nodes.StrVal == "" && len(a.Record.Chosen)-size > size { // a percentage can have been more nodes
+		return 0
+	}
+	return max(0, size-a.countNodes(func(v *view) bool { return v.reached && (v.chosen || !a.recorded && !a.isNew(v)) }))
+}
+
+// tooManyFailed reports whether maxFailed stops the update. A removed node stays failed.
+func (a *audit) tooManyFailed() bool {
+	if a.Rules.MaxFailed == nil || a.IsWayBack() {
+		return false
+	}
+	added := a.countNodes(func(v *view) bool { return v.failing && !listed(a.failed, v.obj.Name) })
+	failed, limit := len(a.failed)+added, a.Rules.MaxFailed.Pods
+	for i := range a.nodes {
+		failed -= toInt(a.nodes[i].done() && listed(a.failed, a.nodes[i].obj.Name))
+	}
+	if stage := a.openStage(); stage != nil && stage.Selector == nil && a.passed == 0 {
+		limit = min(limit, a.size(stage))
+	}
+	return failed >= max(limit, 1) || len(a.Record.Failed) > 0
+}
