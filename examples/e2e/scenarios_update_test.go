@@ -146,7 +146,7 @@ func (s *fixture) worst(since string) int {
 // neverReady changes the template so that new pods never become ready.
 func neverReady(version string) func(*appsv1.DaemonSet) {
 	return func(ds *appsv1.DaemonSet) {
-		image("v2")(ds)
+		image(version)(ds)
 		ds.Spec.Template.Annotations = map[string]string{controlplane.NeverReady: "true"}
 	}
 }

@@ -3,4 +3,6 @@
 //
 // Each component is a child process with the executable of the caller; see package components. The processes end when
 // the caller calls Stop, and also when the caller is killed.
+//
+// Options.Binaries selects the programs of another Kubernetes version. Only on Linux do they end when the caller is killed.
 package controlplane

@@ -30,9 +30,14 @@ type Options struct {
 	NoScheduler bool
 	// Bare starts only etcd and the API server.
 	Bare bool
+	// Binaries is a folder with kube-apiserver, kube-scheduler and kube-controller-manager of any version. If it is
+	// empty, the compiled components run. Otherwise all controllers of a kubeadm cluster run, also the DaemonSet controller.
+	Binaries string
+	// FeatureGates is the value of --feature-gates for the API server. It can be empty.
+	FeatureGates string
 }
 
-// Plane is a running control plane. All methods except Stop are safe for concurrent use.
+// Plane is a running control plane. All methods except Stop, Upgrade and SetControllers are safe for concurrent use.
 type Plane struct {
 	// These are the processes. A process is nil if the options exclude it.
 	Etcd, APIServer, Scheduler, ControllerManager, Kwok *Process
@@ -45,6 +50,7 @@ type Plane struct {
 
 	folder       string
 	executable   string
+	binaries     string            // folder; empty for the compiled components
 	tokens       map[string]string // by user
 	server, etcd string            // URLs
 	kubectl      string            // kubeconfig file of Admin
@@ -64,7 +70,7 @@ func Start(ctx context.Context, opts Options) (*Plane, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &Plane{folder: folder, executable: executable, tokens: map[string]string{}}
+	p := &Plane{folder: folder, executable: executable, binaries: opts.Binaries, tokens: map[string]string{}}
 	if err := p.start(ctx, opts); err != nil {
 		return nil, errors.Join(fmt.Errorf("control plane: %w\n%s", err, p.logs()), p.Stop())
 	}

@@ -26,7 +26,7 @@ func (p *Plane) start(ctx context.Context, opts Options) error {
 	if err := p.startEtcd(ports[0], ports[1]); err != nil {
 		return err
 	}
-	if err := p.startAPIServer(ports[2], opts.Counted); err != nil {
+	if err := p.startAPIServer(ports[2], opts); err != nil {
 		return err
 	}
 	if err := p.connect(ctx); err != nil || opts.Bare {
@@ -83,9 +83,9 @@ func (p *Plane) startEtcd(clientPort, peerPort int) error {
 	return errors.Join(err, p.Etcd.Start())
 }
 
-func (p *Plane) startAPIServer(port int, counted []User) error {
+func (p *Plane) startAPIServer(port int, opts Options) error {
 	p.server = fmt.Sprintf("https://127.0.0.1:%d", port)
-	p.APIServer = p.Component(components.APIServer, components.APIServer,
+	p.APIServer = p.kubernetes(components.APIServer,
 		"--etcd-servers=http://"+p.EtcdProxy.Address(),
 		"--bind-address=127.0.0.1", "--advertise-address=127.0.0.1",
 		fmt.Sprintf("--secure-port=%d", port),
@@ -98,11 +98,12 @@ func (p *Plane) startAPIServer(port int, counted []User) error {
 		"--service-cluster-ip-range=10.96.0.0/16",
 		"--token-auth-file="+p.file("tokens.csv"),
 		"--authorization-mode=RBAC",
+		"--feature-gates="+opts.FeatureGates,
 		"--audit-policy-file="+p.file("audit-policy.yaml"),
 		"--audit-log-path="+p.AuditLog(),
 		"--audit-log-mode=blocking", // so that the log contains each answered request
 		"--cert-dir="+p.folder)
-	return errors.Join(p.write("audit-policy.yaml", auditPolicy(counted)), p.APIServer.Start())
+	return errors.Join(p.write("audit-policy.yaml", auditPolicy(opts.Counted)), p.APIServer.Start())
 }
 
 // auditPolicy returns a policy that logs the requests of these users.
@@ -121,7 +122,7 @@ kind: KubeSchedulerConfiguration
 leaderElection: {leaderElect: false}
 clientConnection: {kubeconfig: %q, qps: 1000, burst: 1000}
 `, p.kubectl)
-	p.Scheduler = p.Component(components.Scheduler, components.Scheduler, "--config="+p.file("scheduler.yaml"), "--secure-port=0")
+	p.Scheduler = p.kubernetes(components.Scheduler, "--config="+p.file("scheduler.yaml"), "--secure-port=0")
 	return errors.Join(p.write("scheduler.yaml", config), p.Scheduler.Start())
 }
 
@@ -135,11 +136,15 @@ func (p *Plane) startControllerManager() error {
 		"resourcequota-controller",
 		"serviceaccount-controller", // creates the accounts that pods need
 	}
-	p.ControllerManager = p.Component(components.ControllerManager, components.ControllerManager,
+	if p.binaries != "" {
+		controllers = []string{KubeadmControllers}
+	}
+	p.ControllerManager = p.kubernetes(components.ControllerManager,
 		"--kubeconfig="+p.kubectl, "--controllers="+strings.Join(controllers, ","),
 		"--leader-elect=false", "--secure-port=0", "--kube-api-qps=500", "--kube-api-burst=1000",
 		"--use-service-account-credentials=false",
 		"--concurrent-gc-syncs=20", "--concurrent-namespace-syncs=10",
+		"--flex-volume-plugin-dir="+p.file("volume-plugins"), // a controller creates this folder
 		"--namespace-sync-period=1m")
 	return p.ControllerManager.Start()
 }
