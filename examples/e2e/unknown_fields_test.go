@@ -11,6 +11,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/daemonplan/daemonplan/examples/e2e/controlplane"
@@ -24,6 +25,7 @@ func TestUnknownFields(t *testing.T) {
 
 	stock := controllers()[1].run(t, plane, launch{})
 	existing := newFixture(t, plane, "existing", migrationNodes)
+	existing.declareBindMountOptions()
 	existing.createComplete(mount("noexec"))
 	existing.failUpdate()
 	existing.rollout("undo") // now only the revision shows that the other pods are updated
@@ -106,4 +108,14 @@ func (s *fixture) waitForUnknownField() {
 		return slices.ContainsFunc(list.Items, func(e corev1.Event) bool { return strings.Contains(e.Message, "bindMountOptions") }),
 			fmt.Sprint(list.Items)
 	})
+}
+
+// declareBindMountOptions acts as a kubelet with the feature gate. The scheduler binds pods with the field only to such nodes.
+func (s *fixture) declareBindMountOptions() {
+	s.t.Helper()
+	patch := []byte(`{"status": {"declaredFeatures": ["VolumeBindMountOptions"]}}`)
+	for _, name := range s.nodes() {
+		_, err := s.client.CoreV1().Nodes().Patch(s.ctx, name, types.MergePatchType, patch, metav1.PatchOptions{}, "status")
+		require.NoError(s.t, err)
+	}
 }
