@@ -49,7 +49,7 @@ func (r *Rollout) Report(ds *appsv1.DaemonSet, now time.Time) ([]appsv1.DaemonSe
 }
 
 func (r *Rollout) onlyStartsPods() bool {
-	return r.Phase == rollout.Updating && r.Outdated == 0 && len(r.NeedHelp) == 0 && r.Updated > 0
+	return r.Phase == rollout.Updating && r.Outdated == 0 && len(r.NeedHelp) == 0 && r.Failed == 0 && r.Updated > 0
 }
 
 func (r *Rollout) conditions(ds *appsv1.DaemonSet, now time.Time) []appsv1.DaemonSetCondition {

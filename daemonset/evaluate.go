@@ -19,9 +19,12 @@ func (c *cluster) evaluate(s ControllerState) {
 		c.evaluateChanged()
 		return
 	}
-	attempt := c.attempt
-	attempt.Resume(c.firstRecord())
-	for record, changed := attempt.Record, true; changed; record, changed = c.totals.update.Advance(&c.rollout, c.allUpdates) {
+	if !c.records.running || c.resumed.Version == 0 { // a new attempt depends on the pods and the time
+		attempt := c.attempt
+		attempt.Resume(c.firstRecord())
+		c.resumed = attempt.Record
+	}
+	for record, changed := c.resumed, true; changed; record, changed = c.totals.update.Advance(&c.rollout, c.allUpdates) {
 		c.setRecord(record)
 		c.evaluateChanged()
 	}

@@ -114,11 +114,24 @@ func plannerBenchCases() []benchCase {
 		cases = append(cases, benchCase{name, func(n int) gen.Case {
 			c := waiting(n)
 			c.Options.Policy = policy.ForAll(p)
+			c.Snapshot = withRecord(c.Snapshot, c.Options)
 			return c
 		}, none, none})
 	}
 	slices.SortFunc(cases[2:], func(a, b benchCase) int { return strings.Compare(a.name, b.name) })
 	return cases
+}
+
+// withRecord returns the snapshot after a controller has stored the record of the rollout.
+func withRecord(s daemonset.Snapshot, o daemonset.Options) daemonset.Snapshot {
+	plan, _ := daemonset.Compute(s, o) // the next plan has the same error
+	s.Objects.Revisions = slices.Clone(s.Objects.Revisions)
+	for i, r := range s.Objects.Revisions {
+		if r.Name == plan.Revision.Name && len(plan.Revisions) > 0 {
+			s.Objects.Revisions[i] = plan.Revisions[0].Revision
+		}
+	}
+	return s
 }
 
 // BenchmarkPlanner measures one change and the next plan.

@@ -194,7 +194,7 @@ func (c *cluster) planRecord(plan *Plan, record *rollout.Record) {
 			Op: UpdateRevision, Revision: c.ds.updated(c.history.kept), Reasons: []Reason{RecordChanged},
 		})
 	}
-	text, _ := json.Marshal(record) // fails only for years beyond 9999; the empty record then stops the update
+	text, _ := json.Marshal(*record) // fails only for years beyond 9999; the empty record then stops the update
 	metav1.SetMetaDataAnnotation(&plan.Revisions[i].Revision.ObjectMeta, RecordAnnotation, string(text))
 }
 

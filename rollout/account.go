@@ -35,7 +35,7 @@ type Account struct {
 	NeedHelp []string `json:"needHelp,omitempty"` // nodes that fail, are down or get no pod, and are not left out
 }
 
-// Account returns the state of in.Attempt, which must not be nil. Callers call it after Select.
+// Account returns the state of in.Attempt, which must not be nil. Callers call it after Select, and must not modify its lists.
 func (t *Totals) Account(in *Input) Account {
 	a := in.Attempt
 	account := Account{

@@ -15,10 +15,8 @@ import (
 func (t *Totals) Advance(in *Input, nodes iter.Seq[*NodeUpdate]) (Record, bool) {
 	t.readPace(in)
 	a := advance{Totals: t, in: in, all: nodes, next: in.Attempt.Record}
-	for _, rule := range [...]func(*advance){
-		(*advance).promote, (*advance).forgetEarly, (*advance).choose, (*advance).rememberFailures, (*advance).pass,
-	} {
-		if rule(&a); !a.next.Equal(&in.Attempt.Record) {
+	for _, rule := range [...]func(){a.promote, a.forgetEarly, a.choose, a.rememberFailures, a.pass} {
+		if rule(); !a.next.Equal(&in.Attempt.Record) {
 			return a.next, true
 		}
 	}

@@ -1,11 +1,6 @@
 package rollout
 
-import (
-	"maps"
-	"math/bits"
-	"slices"
-	"time"
-)
+import corev1 "k8s.io/api/core/v1"
 
 // fact is a statement about one node in an attempt. Totals counts the nodes of each fact, so that a plan need not visit them.
 type fact uint8
@@ -82,10 +77,15 @@ func (s *nodeState) addFailureFacts(f *facts) {
 	failed := inSet(r.Failed, s.digest)
 	f.set(isBroken, s.broken)
 	f.set(isFailing, s.failing)
-	f.set(needsHelp, s.failing || f.has(isIncomplete) && (s.outage != nil || !s.Eligible))
+	f.set(needsHelp, failed || s.keepsFailingPod() || f.has(isIncomplete) && (s.outage != nil || !s.Eligible))
 	f.set(failsNewly, s.failing && !failed)
 	f.set(isRecovered, failed && f.has(isUpdated) && !s.failing)
 	f.set(isEarly, inSet(r.Early, s.digest) && s.updated == nil && s.outdated == nil)
+}
+
+// keepsFailingPod is false for a pod that has ended. A controller replaces it again and again, and the account would change each time.
+func (s *nodeState) keepsFailingPod() bool {
+	return s.failing && (s.updated == nil || s.updated.Object.Status.Phase != corev1.PodFailed)
 }
 
 func (s *nodeState) addStageFacts(f *facts, stage *Stage) {
@@ -133,41 +133,3 @@ func (s *nodeState) canStart() bool {
 	}
 	return s.broken && !s.isStable(s.outdated)
 }
-
-// evidence adds up the facts of all nodes.
-type evidence struct {
-	nodes             [numFacts]int
-	leftOut, needHelp names
-	bakedAt           time.Time // when the last baking member is complete; Totals.Remove does not change it
-}
-
-func (e *evidence) count(p *policyResult, by int) {
-	for rest := uint32(p.facts); rest != 0; rest &= rest - 1 {
-		e.nodes[bits.TrailingZeros32(rest)] += by
-	}
-	if p.facts.has(isLeftOut) {
-		e.leftOut.count(p.name, by)
-	}
-	if p.facts.has(needsHelp) {
-		e.needHelp.count(p.name, by)
-	}
-	if p.facts.has(isBaking) && p.terms.Until.After(e.bakedAt) {
-		e.bakedAt = p.terms.Until
-	}
-}
-
-// names is a set of node names.
-type names map[string]bool
-
-func (n *names) count(name string, by int) {
-	switch {
-	case by < 0:
-		delete(*n, name)
-	case *n == nil:
-		*n = names{name: true}
-	default:
-		(*n)[name] = true
-	}
-}
-
-func (n *names) sorted() []string { return slices.Sorted(maps.Keys(*n)) }

@@ -7,7 +7,9 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
+	"github.com/daemonplan/daemonplan/daemonset/steer"
 	"github.com/daemonplan/daemonplan/placement"
+	"github.com/daemonplan/daemonplan/rollout"
 )
 
 // NodeExplanation explains what a plan says about one node.
@@ -76,7 +78,7 @@ func AddedNode(s daemonset.Snapshot, o daemonset.Options, node *corev1.Node) (No
 		}
 	}
 	s.Objects.Nodes = nodes
-	plan, err := daemonset.Compute(s, o)
+	plan, err := steer.Preview(s, o)
 	if err != nil {
 		return NodeExplanation{}, err
 	}
@@ -90,10 +92,11 @@ type explainer struct {
 	inspect.Index
 	template corev1.PodSpec
 	actions  map[string][]Action // by node
+	rollout  *daemonset.Rollout
 }
 
 func newExplainer(s daemonset.Snapshot, p daemonset.Plan) *explainer {
-	e := &explainer{Index: inspect.NewIndex(s, p), actions: map[string][]Action{}}
+	e := &explainer{Index: inspect.NewIndex(s, p), actions: map[string][]Action{}, rollout: p.Rollout}
 	if ds := s.Objects.DaemonSet; ds != nil {
 		e.template = ds.Spec.Template.Spec
 	}
@@ -113,7 +116,7 @@ func (e *explainer) node(report *daemonset.NodeReport) NodeExplanation {
 		Means:    decisionText(report.Placement.Decision),
 		Actions:  e.actions[report.Name],
 		Reason:   report.Reason,
-		Why:      meaningOf(report.Reason),
+		Why:      e.meaningOfWait(report.Reason),
 		Until:    report.Until,
 	}
 	for _, f := range report.Placement.Findings {
@@ -123,6 +126,15 @@ func (e *explainer) node(report *daemonset.NodeReport) NodeExplanation {
 		explanation.Pods = append(explanation.Pods, e.pod(report, i))
 	}
 	return explanation
+}
+
+// meaningOfWait takes the next step from the account of the rollout if only the approval is missing.
+func (e *explainer) meaningOfWait(reason daemonset.Reason) Meaning {
+	waitsForStage := reason == daemonset.CanaryIncomplete || reason == daemonset.LowerRanksFirst
+	if r := e.rollout; r != nil && r.Phase == rollout.AwaitingApproval && waitsForStage {
+		return Meaning{Means: "The pod is outdated, and the update waits for an approval.", Next: r.Message}
+	}
+	return meaningOf(reason)
 }
 
 func decisionText(d placement.Decision) string {

@@ -7,7 +7,7 @@ import (
 // The types of the conditions.
 const (
 	// ConditionAvailable is true if maxUnavailable allows the number of nodes without an available pod. With maxSurge or
-	// OnDelete, it allows none.
+	// OnDelete without steering, it allows none.
 	ConditionAvailable = "Available"
 	// ConditionProgressing is true in the phases Progressing and Waiting.
 	ConditionProgressing = "Progressing"

@@ -14,7 +14,8 @@ const noRollout = "none"
 
 // FromDaemonSet returns a report from the DaemonSet alone, for callers that have no snapshot. Phase is Complete if
 // kubectl rollout status reports success. With OnDelete, for which kubectl returns an error, Phase is
-// WaitingForDelete if all pods are available, but some are outdated. Phase is never Waiting or Stalled, because the
+// WaitingForDelete if all pods are available, but some are outdated. It is Waiting instead if the DaemonSet is steered.
+// Phase is never Stalled, because the
 // status of a DaemonSet contains no times.
 //
 // The argument completedRollout is [Report.CompletedRollout] of the last report. It shows whether a node without an
@@ -36,7 +37,7 @@ func FromDaemonSet(ds *appsv1.DaemonSet, completedRollout string) Report {
 	case r.isRolledOut():
 		r.Phase = Complete
 	case ds.Spec.UpdateStrategy.Type == appsv1.OnDeleteDaemonSetStrategyType && r.ObservedGeneration >= r.Generation && c.Available >= c.Desired:
-		r.Phase, c.WaitingForDelete = WaitingForDelete, e.incomplete
+		r.Phase, c.WaitingForDelete = e.onDeletePhase(), e.incomplete
 	default:
 		r.Phase = Progressing
 	}

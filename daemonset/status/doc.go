@@ -19,4 +19,7 @@
 //
 // A DaemonSet is stalled if it is not complete and no change is possible without help: all its problems are overdue, and
 // the plan changes only nodes with such problems. If the update continues on other nodes, the DaemonSet is progressing.
+//
+// With a rollout policy, the account of the rollout takes precedence. An update that waits for an approval, the end of a pause
+// or a lower partition is waiting, and not stalled.
 package status

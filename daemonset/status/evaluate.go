@@ -10,6 +10,7 @@ import (
 	"github.com/daemonplan/daemonplan/backoff"
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
+	"github.com/daemonplan/daemonplan/daemonset/steer"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -29,9 +30,10 @@ type Options struct {
 	Plan daemonset.Options
 }
 
-// FromSnapshot plans a snapshot and returns the report. The error is that of [daemonset.Compute].
+// FromSnapshot plans a snapshot and returns the report. It recognizes a steered DaemonSet; see [steer.Preview].
+// The error is that of [daemonset.Compute].
 func FromSnapshot(s daemonset.Snapshot, o Options) (Report, error) {
-	plan, err := daemonset.Compute(s, o.Plan)
+	plan, err := steer.Preview(s, o.Plan)
 	if err != nil {
 		return Report{}, err
 	}
@@ -52,7 +54,8 @@ func FromPlan(s daemonset.Snapshot, p daemonset.Plan, o Options) Report {
 		}
 	}
 	e.sort()
-	e.report.Phase = cmp.Or(skippedPhase(p.Reason), e.phase())
+	e.report.Phase = cmp.Or(skippedPhase(p.Reason), e.withRollout(e.phase()))
+	e.report.Rollout = cloneRollout(p.Rollout)
 	e.report.Activity = e.activity()
 	e.report.Message = e.message()
 	return e.report
@@ -119,7 +122,11 @@ func (e *evaluation) readStatus() {
 	if e.plan.Reason == daemonset.WritesPending {
 		e.report.Until = e.snapshot.Pending.Deadline
 	}
-	budget, err := rollout.BudgetFor(e.ds.Spec.UpdateStrategy, e.report.Counts.Desired)
+	strategy := e.ds.Spec.UpdateStrategy
+	if steer.IsRequested(e.ds) {
+		strategy = rollout.WithoutSurge(strategy)
+	}
+	budget, err := rollout.BudgetFor(strategy, e.report.Counts.Desired)
 	if err == nil { // Compute returns the same error
 		e.report.maxUnavailable = budget.MaxUnavailable
 	}

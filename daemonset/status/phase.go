@@ -5,6 +5,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
+	"github.com/daemonplan/daemonplan/daemonset/steer"
 )
 
 // isRollingOut reports whether the current template is being rolled out. Without Options.CompletedRollout, it can
@@ -25,7 +26,7 @@ func (e *evaluation) isRollingOut() bool {
 // deadline.
 func (e *evaluation) hasNewRevision() bool {
 	for _, c := range e.plan.Revisions {
-		if c.Op != daemonset.DeleteRevision && c.Revision.Name == e.plan.Revision.Name {
+		if c.Op != daemonset.DeleteRevision && !c.OnlyRecord() && c.Revision.Name == e.plan.Revision.Name {
 			return true
 		}
 	}
@@ -63,9 +64,17 @@ func (e *evaluation) phase() Phase {
 	case e.progresses:
 		return Waiting
 	case e.incomplete == e.report.Counts.WaitingForDelete:
-		return WaitingForDelete
+		return e.onDeletePhase()
 	}
 	return Stalled
+}
+
+// onDeletePhase returns the phase if only the deletes of outdated pods are missing. A user must not bypass steering.
+func (e *evaluation) onDeletePhase() Phase {
+	if steer.IsRequested(e.ds) {
+		return Waiting
+	}
+	return WaitingForDelete
 }
 
 func (e *evaluation) changesPods() bool { return len(e.plan.Creates)+len(e.plan.Deletes) > 0 }

@@ -13,7 +13,7 @@ type Phase string
 const (
 	Complete         Phase = "Complete"         // every eligible node has an available updated pod, as for kubectl rollout status
 	Progressing      Phase = "Progressing"      // the plan creates or deletes pods, or the controller must first observe the spec
-	Waiting          Phase = "Waiting"          // the next change needs an event or time
+	Waiting          Phase = "Waiting"          // the next change needs an event, time, or a decision that the rollout policy leaves to the user
 	Stalled          Phase = "Stalled"          // no change is possible without help; see the package documentation
 	WaitingForDelete Phase = "WaitingForDelete" // with OnDelete, a user must delete the remaining outdated pods
 	Terminating      Phase = "Terminating"      // the DaemonSet is being deleted
@@ -40,6 +40,8 @@ type Report struct {
 	Problems     []Problem     `json:"troubles,omitempty"`
 	Until        time.Time     `json:"until,omitzero"` // when the next change happens by itself; zero if it does not
 	Counts       Counts        `json:"counts"`
+	// Rollout is the account of the plan. It is nil without a rollout policy.
+	Rollout *daemonset.Rollout `json:"rollout,omitempty"`
 
 	Generation         int64     `json:"generation"`
 	ObservedGeneration int64     `json:"observedGeneration"`

@@ -126,7 +126,7 @@ func TestNext(t *testing.T) {
 		{"the update is complete without dead nodes", "dnnn", "1", "skipDownNodes: true", "", steer.Complete},
 		{"a pod on a node with a new taint stays, because it gets no replacement", "kooo", "1", "", "b", steer.Updating},
 		{"canary", "oooo", "2", "canary: {nodes: 1}", "a", steer.CanaryIncomplete},
-		{"canary on a healthy node", "Oooo", "2", "canary: {nodes: 1}", "b", steer.CanaryIncomplete},
+		{"the canary replaces a broken pod, and risks no other node", "oOoo", "2", "canary: {nodes: 1}", "b", steer.CanaryIncomplete},
 		{"the canary has no new pod yet", "-ooo", "2", "canary: {nodes: 1}", "", steer.CanaryIncomplete},
 		{"the canary is complete", "nooo", "2", "canary: {nodes: 1}", "bc", steer.Updating},
 		{"the canary bakes", "nooo", "2", "{canary: {nodes: 1}, bakeTime: 1h}", "", steer.CanaryIncomplete},
@@ -212,7 +212,7 @@ func TestApproval(t *testing.T) {
 	s := withAnnotations(snapshot("nnnn", "1"), policy.Annotation, spec)
 	d, _ := next(t, s, "steer")
 	complete := d.Plan.Revision.Hash
-	assert.Equal(t, "Steered="+complete, conditionsOf(s.Objects.DaemonSet))
+	assert.Equal(t, "RolledOut=Generation1 Steered="+complete, conditionsOf(s.Objects.DaemonSet))
 
 	conditions := s.Objects.DaemonSet.Status.Conditions
 	s = withAnnotations(snapshot("nooo", "1"), policy.Annotation, spec)
@@ -269,11 +269,16 @@ func TestCompleteStays(t *testing.T) {
 	var conditions []appsv1.DaemonSetCondition
 	for i, pods := range []string{"nnnn", "Nnnn", "nnn-", "nnnn"} {
 		s := snapshot(pods, "1")
+		s.Objects.Pods[0].Status.Conditions[0].LastTransitionTime.Time = s.Now.Add(-time.Minute)
 		withConditions(s.Objects.DaemonSet, conditions)
 		d, _ := next(t, s, "steer")
 		assert.Equal(t, i == 0, len(d.Conditions) > 0, pods)
 		conditions = s.Objects.DaemonSet.Status.Conditions
 	}
+	s := snapshot("Nnnn", "1")
+	withConditions(s.Objects.DaemonSet, conditions)
+	next(t, s, "steer")
+	assert.Contains(t, conditionsOf(s.Objects.DaemonSet), "Reconciling=Updating", "the pod has not been ready for an hour")
 }
 
 // TestManyMissingPods has more missing pods than Options.Burst.

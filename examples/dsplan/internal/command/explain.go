@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/explain"
 	corev1 "k8s.io/api/core/v1"
 )
@@ -51,11 +52,14 @@ func (v *explainView) readNodes(file string) bool {
 }
 
 func (v *explainView) text(p planned) string {
-	nodes := v.explain(p)
-	if v.explainsAll() {
-		return explain.DescribeRemarks(explain.Remarks(p.plan)) + explain.DescribeGroups(explain.Grouped(nodes), v.maxNames)
+	nodes, rollout := v.explain(p), ""
+	if p.plan.Rollout != nil {
+		rollout = "rollout: " + p.plan.Rollout.String() + "\n"
 	}
-	return strings.Join(each(nodes, explain.Describe), "")
+	if v.explainsAll() {
+		return rollout + explain.DescribeRemarks(explain.Remarks(p.plan)) + explain.DescribeGroups(explain.Grouped(nodes), v.maxNames)
+	}
+	return rollout + strings.Join(each(nodes, explain.Describe), "")
 }
 
 func (v *explainView) explainsAll() bool { return len(v.nodes) == 0 && len(v.added) == 0 }
@@ -91,6 +95,7 @@ type explainJSON struct {
 	Remarks   []explain.Remark          `json:"remarks"`
 	Nodes     []explain.NodeExplanation `json:"nodes"`
 	Groups    []groupJSON               `json:"groups"` // empty if the user asks for single nodes
+	Rollout   *daemonset.Rollout        `json:"rollout,omitempty"`
 	Error     string                    `json:"error,omitempty"`
 }
 
@@ -106,6 +111,7 @@ func (v *explainView) json(p planned) any {
 		result.Error = shorten(p.err)
 		return result
 	}
+	result.Rollout = p.plan.Rollout
 	result.Remarks = append(result.Remarks, explain.Remarks(p.plan)...)
 	result.Nodes = append(result.Nodes, v.explain(p)...)
 	if v.explainsAll() {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/steer"
 
 	"github.com/daemonplan/daemonplan/examples/dsplan/internal/dump"
 )
@@ -27,8 +28,15 @@ type view interface {
 
 type planView struct{}
 
-func (planView) text(p planned) string { return daemonset.Describe(p.plan) }
-func (planView) json(p planned) any    { return planToJSON(p) }
+func (planView) text(p planned) string {
+	text := daemonset.Describe(p.plan)
+	if p.plan.Rollout != nil && steer.IsRequested(p.snapshot.Objects.DaemonSet) {
+		text += "steered  " + p.plan.Rollout.String() + "\n"
+	}
+	return text
+}
+
+func (planView) json(p planned) any { return planToJSON(p) }
 
 func runPlan(r *run, args []string) error {
 	if err := r.parse(args); err != nil {
@@ -98,7 +106,7 @@ func (r *run) planEach(daemonSets []dump.DaemonSet, origin string, v view) {
 		p := planned{name: nameOf(ds), snapshot: daemonset.Snapshot{Objects: ds.Objects, Now: r.now}, err: ds.Err}
 		r.show("planning " + p.name)
 		if p.err == nil {
-			p.plan, p.err = daemonset.Compute(p.snapshot, r.options())
+			p.plan, p.err = steer.Preview(p.snapshot, r.options())
 		}
 		if p.err != nil {
 			r.exit = exitFailed

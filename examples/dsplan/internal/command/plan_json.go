@@ -6,7 +6,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 )
 
-// planJSON is the JSON output of the command plan for a DaemonSet. All fields except Error are always present, and lists
+// planJSON is the JSON output of the command plan for a DaemonSet. All fields except Rollout and Error are always present, and lists
 // are never null.
 type planJSON struct {
 	DaemonSet     string                 `json:"daemonSet"`
@@ -22,6 +22,7 @@ type planJSON struct {
 	Deferred      deferredJSON           `json:"deferred"`
 	RequeueAfter  string                 `json:"requeueAfter"`
 	Nodes         []nodeJSON             `json:"nodes"`
+	Rollout       *daemonset.Rollout     `json:"rollout,omitempty"`
 	Error         string                 `json:"error,omitempty"`
 }
 
@@ -62,6 +63,7 @@ func planToJSON(p planned) planJSON {
 	plan := p.plan
 	result := planJSON{
 		DaemonSet: p.name,
+		Rollout:   plan.Rollout,
 		Revision:  revisionToJSON(plan),
 		Creates: each(plan.Creates, func(c daemonset.PodCreate) changeJSON {
 			return changeJSON{Node: c.Node, Reason: c.Reason}
@@ -110,7 +112,7 @@ func revisionToJSON(plan daemonset.Plan) revisionJSON {
 		switch {
 		case change.Op == daemonset.DeleteRevision:
 			result.Deletes = append(result.Deletes, change.Revision.Name)
-		case change.Revision.Name == current.Name:
+		case change.Revision.Name == current.Name && !change.OnlyRecord():
 			result.Action = string(change.Op)
 		}
 	}
