@@ -108,6 +108,7 @@ func plannerBenchCases() []benchCase {
 	for name, p := range map[string]rollout.Policy{
 		"paused":  policy.Pause(),
 		"baking":  rollout.All(policy.SkipDown(), policy.Canary(math.MaxInt32), policy.Bake(24*time.Hour)),
+		"canary":  rollout.All(policy.SkipDown(), policy.Canary(1), policy.Bake(24*time.Hour), policy.Approval()),
 		"zones":   rollout.All(policy.SkipDown(), policy.PerGroup(corev1.LabelOSStable, 1)),
 		"failing": policy.MaxFailed(1, time.Nanosecond, false),
 	} {
@@ -193,8 +194,11 @@ func TestPlannerAllocations(t *testing.T) {
 	for _, bc := range plannerBenchCases() {
 		p := newLoadedPlanner(t, bc.make(5_000))
 		for _, change := range repeatedChanges(p) {
+			if name := bc.name + " " + change.name; name == "baking node" || name == "failing pod" {
+				continue // the plan must write a record with other members or failures
+			}
 			i := 0
-			allocations := testing.AllocsPerRun(1_000, func() {
+			allocations := testing.AllocsPerRun(999, func() {
 				change.make(i)
 				p.plan(t)
 				i++

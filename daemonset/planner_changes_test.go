@@ -100,7 +100,7 @@ func policies(number uint64) func(*appsv1.DaemonSet) (rollout.Policy, error) {
 	case 1:
 		return policy.ForAll(policy.Canary(1), policy.Bake(20*time.Second), policy.SkipDown())
 	case 2:
-		return policy.ForAll(policy.Waves(zone), policy.Bake(time.Second))
+		return policy.ForAll(policy.Waves(zone), policy.Bake(time.Second), policy.KeepStable())
 	case 3:
 		return policy.ForAll(policy.PerGroup("zone", 1), policy.MaxUnavailable(2))
 	case 4:
@@ -316,7 +316,7 @@ func (s *changeSequence) applyPlan() string {
 		s.removePod(d.Pod.Namespace, d.Pod.Name)
 	}
 	for _, change := range s.plan.Revisions {
-		if change.Op == daemonset.CreateRevision && s.random.IntN(2) == 0 {
+		if change.Op == daemonset.CreateRevision && s.random.IntN(2) == 0 || change.OnlyRecord() {
 			s.putRevision(change.Revision)
 		}
 	}

@@ -70,6 +70,10 @@ func (g *gallery) addPlan(source string, s daemonset.Snapshot, p daemonset.Plan)
 			g.add(string(f.Code), source, explain.Describe(node))
 		}
 	}
+	if slices.ContainsFunc(p.Revisions, daemonset.RevisionChange.OnlyRecord) {
+		why, _ := explain.OfReason(daemonset.RecordChanged)
+		g.add(string(daemonset.RecordChanged), source, why.Means+" "+why.Next+"\n")
+	}
 	for _, r := range explain.Remarks(p) {
 		g.add(string(r.Reason), source, explain.DescribeRemarks([]explain.Remark{r}))
 	}

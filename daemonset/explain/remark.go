@@ -26,6 +26,9 @@ func Remarks(p daemonset.Plan) []Remark {
 		add(string(c.Kind)+" "+c.Ref.Name, c.Reason, "")
 	}
 	for _, c := range p.Revisions {
+		if c.OnlyRecord() {
+			continue // Plan.Rollout says what the record means
+		}
 		for _, reason := range c.Reasons {
 			add(string(daemonset.RevisionKind)+" "+c.Revision.Name, reason, "")
 		}

@@ -14,9 +14,6 @@ func Describe(r Report, problems int) string {
 	var lines plain.Lines
 	lines.Add(0, fmt.Sprintf("%s (%s): %s", r.Phase, r.Activity, r.Message))
 	lines.Add(1, r.Counts.text())
-	if r.Rollout != nil && (r.Phase != Complete || len(r.Rollout.LeftOut) > 0) {
-		lines.Add(1, "rollout: "+r.Rollout.String())
-	}
 	for _, w := range r.Waits {
 		lines.Add(1, "waiting: "+w.text())
 	}

@@ -42,7 +42,14 @@ func runStatus(r *run, args []string) error {
 	return nil
 }
 
-func (v *statusView) text(p planned) string { return status.Describe(v.assess(p), v.maxProblems) }
+func (v *statusView) text(p planned) string {
+	report := v.assess(p)
+	text := status.Describe(report, v.maxProblems)
+	if r := report.Rollout; r != nil && (report.Phase != status.Complete || len(r.LeftOut) > 0) {
+		text += "  rollout: " + r.String() + "\n"
+	}
+	return text
+}
 
 func (v *statusView) assess(p planned) status.Report {
 	report := status.FromPlan(p.snapshot, p.plan, v.options)
