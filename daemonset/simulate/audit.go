@@ -77,7 +77,7 @@ type audit struct {
 	*attempt // nil without a rollout policy and without steering
 
 	nodes  []view
-	budget rollout.Budget // for the nodes that are eligible now
+	budget rollout.Budget // for the nodes that are eligible now, or for one node if there is none
 	idle   bool           // the plan changes no pod, and gives no reason for that
 
 	// These fields count eligible and reached nodes before the plan.
@@ -116,7 +116,7 @@ func (s *simulation) audit(plan daemonset.Plan) []Violation {
 	for _, n := range s.nodes {
 		eligible += toInt(n.eligible)
 	}
-	a.budget, _ = rollout.BudgetFor(s.strategy, eligible) // valid, because a plan exists
+	a.budget, _ = rollout.BudgetFor(s.strategy, max(eligible, 1)) // valid, because a plan exists
 	changes := s.changesOf(plan, &a)
 	for i := range a.nodes {
 		v := &a.nodes[i]

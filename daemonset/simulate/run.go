@@ -83,8 +83,8 @@ func (s *simulation) run(ctx context.Context) (early Outcome, err error) {
 		case next > s.options.Limit:
 			return s.outcomeAtLimit(next), nil
 		}
+		mustSync, isLast = s.needsSync(next), false
 		s.now = next
-		mustSync, isLast = next == s.nextSync && !s.podBreaksNow(), false
 	}
 }
 
@@ -126,16 +126,20 @@ func (s *simulation) syncQuietly(ctx context.Context) (early Outcome, err error)
 	return early, err
 }
 
-// podBreaksNow reports whether a pod begins to count as broken, except an updated pod under maxFailed. Usually, this changes only
-// the account.
-func (s *simulation) podBreaksNow() bool {
+// needsSync reports whether a sync is due at a time. It is false if a pod only begins to count as broken, because that usually
+// changes nothing but the account.
+func (s *simulation) needsSync(at time.Duration) bool {
+	if at != s.nextSync {
+		return false
+	}
+	isDue := func(t time.Time) bool { return !t.IsZero() && s.roundUp(t.Sub(s.result.Start)) == at }
 	breaks := func(p *pod) bool {
 		health, _ := s.health(p)
-		return health == rollout.NotReady && (s.policy.Rules.MaxFailed == nil || !s.isUpdated(p)) &&
-			s.roundUp(rollout.BrokenAt(p.obj, s.deadline()).Sub(s.result.Start)) == s.now
+		return health == rollout.NotReady && isDue(rollout.BrokenAt(p.obj, s.deadline()))
 	}
-	return (s.policy.Rules.LimitDamage || s.options.Steer) &&
-		slices.ContainsFunc(s.nodes, func(n *node) bool { return slices.ContainsFunc(n.pods, breaks) })
+	return !s.policy.Rules.LimitDamage && !s.options.Steer ||
+		!slices.ContainsFunc(s.nodes, func(n *node) bool { return slices.ContainsFunc(n.pods, breaks) }) ||
+		slices.ContainsFunc(s.views(), func(v view) bool { return isDue(v.terms.Until) })
 }
 
 // deadline returns how long a pod can be not ready before it counts as broken.

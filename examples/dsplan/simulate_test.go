@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/daemonplan/daemonplan/daemonset/plantest"
 	"github.com/daemonplan/daemonplan/daemonset/simulate"
@@ -31,6 +32,23 @@ func TestSimulateGolden(t *testing.T) {
 			plantest.GoldenText(t, "testdata/simulate/"+name+".txt", got.out)
 		})
 	}
+}
+
+// TestSimulateFaults checks that each flag reaches the model, and that the JSON output has the account.
+func TestSimulateFaults(t *testing.T) {
+	t.Chdir("testdata/policies")
+	got := dsplan("", strings.Fields("simulate -f cluster.yaml -policy keep-stable.yaml -o json -not-ready 1 -crash 0.2 -old-unready 0.3 "+
+		"-join 2 -leave 1 -period 5h -remove-after 10m -replace -max-removals 4")...)
+	var r simulate.Result
+	require.NoError(t, json.Unmarshal([]byte(got.out), &r), got.err)
+	want := simulate.DefaultModel()
+	want.NodeNotReadyRate, want.CrashRate, want.UnreadyRate = 1, 0.2, 0.3
+	want.Joins, want.Leaves, want.Period = 2, 1, 5*time.Hour
+	want.RemoveAfter, want.Replace, want.MaxRemovals = 10*time.Minute, true, 4
+	assert.Equal(t, want, r.Model)
+	assert.Equal(t, 1, r.BrokenNodes)
+	assert.EqualValues(t, "TooManyFailed", r.Rollout.Phase)
+	assert.Contains(t, r.Rollout.Message, "kubectl rollout undo")
 }
 
 // TestSimulateCases checks that no simulation of testdata/cases exceeds a budget.
@@ -109,6 +127,15 @@ func TestSimulateUsage(t *testing.T) {
 		{[]string{"-f", fleet, "-ds", "a/"}, "want namespace/name"},
 		{[]string{"-f", fleet, "-fail", "2"}, "want a share from 0 to 1"},
 		{[]string{"-f", fleet, "-stuck", "NaN"}, "want a share from 0 to 1"},
+		{[]string{"-f", fleet, "-not-ready=2"}, "want a share from 0 to 1"},
+		{[]string{"-f", fleet, "-crash=-1"}, "want a share from 0 to 1"},
+		{[]string{"-f", fleet, "-old-unready=x"}, "want a share from 0 to 1"},
+		{[]string{"-f", fleet, "-join=-1"}, "want a number of nodes from 0 to 10000"},
+		{[]string{"-f", fleet, "-leave=10001"}, "want a number of nodes from 0 to 10000"},
+		{[]string{"-f", fleet, "-max-removals=0"}, "want a number of nodes from 1 to 10000"},
+		{[]string{"-f", fleet, "-remove-after=0s"}, "want a duration above zero"},
+		{[]string{"-f", fleet, "-replace"}, "need -remove-after"},
+		{[]string{"-f", fleet, "-period=1h"}, "-period needs -join"},
 		{[]string{"-f", fleet, "-bind", "5"}, "want a duration such as 90s"},
 		{[]string{"-f", fleet, "more"}, `unexpected argument "more"`},
 		{[]string{"-f", fleet, "-now", "noon"}, "want a time such as"},

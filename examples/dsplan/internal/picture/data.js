@@ -37,7 +37,7 @@ function unavailable(nodes) {
   for (const node of nodes.filter((node) => node.eligible)) {
     let before = 0;
     for (const { from, state } of node.spans) {
-      const now = ["Updated", "Outdated", "Surging"].includes(state) ? 0 : 1;
+      const now = ["Updated", "Outdated", "Surging", "Idle"].includes(state) ? 0 : 1; // Idle: not in the cluster
       changes.set(from, (changes.get(from) || 0) + now - before);
       before = now;
     }

@@ -22,7 +22,7 @@ function addEvents(parent, result, node) {
   const addLine = (time, text) => add(add(list, "li", {}), "time", {}, clock(time)).after(text);
   addLine(0, "at the start: " + states[node.spans[0].state]);
   for (const event of node.story || []) {
-    addLine(event.at, event.pod + " " + event.what.toLowerCase() + (event.reason ? " (" + event.reason + ")" : ""));
+    addLine(event.at, event.pod + " " + event.what.replace("Not", "not ").toLowerCase() + (event.reason ? " (" + event.reason + ")" : ""));
   }
   addLine(result.duration, "at the end: " + states[node.spans[node.spans.length - 1].state]);
 }
@@ -40,7 +40,7 @@ function showTip(result, { node, time, sharing }, x, y) {
 
 function addZone(parent, result, zone) {
   const card = add(parent, "div", {}), name = zone.name || "no zone";
-  const worst = zone.worst.unavailable + " of " + zone.desired + " nodes unavailable";
+  const worst = zone.worst.unavailable + " of " + (zone.worst.desired || zone.desired) + " nodes unavailable";
   add(card, "h3", {}, name);
   add(card, "p", {}, "at worst " + worst + " at " + clock(zone.worst.at));
   addCanvas(card, "", "at worst " + worst, (canvas) => drawChart(canvas, result, zone.nodes, { height: 90, left: layout(zone).left }));
@@ -71,7 +71,7 @@ for (const result of results) {
   add(section, "pre", {}, result.summary);
   add(section, "h2", {}, "Unavailable nodes");
   add(section, "p", {}, "The dashed line is the budget: maxUnavailable " + maxUnavailable + ", maxSurge " + maxSurge + ".");
-  addCanvas(section, "", "at worst " + result.worst.unavailable + " of " + result.desired + " nodes unavailable",
+  addCanvas(section, "", "at worst " + result.worst.unavailable + " of " + (result.worst.desired || result.desired) + " nodes unavailable",
     (canvas) => drawChart(canvas, result, result.nodes, { height: 180, left: 44, budget: maxUnavailable }));
   add(section, "h2", {}, "Nodes by zone");
   add(section, "p", {}, "Point at a node to see its events." + (result.idle ? " Not shown: " + result.idle + " nodes that need no pod." : ""));
