@@ -53,7 +53,7 @@ type Violation struct {
 
 // Audit checks any plan for a snapshot against the rules. It returns nil if the plan follows them. Audit counts pods and
 // nodes itself. It reads only the creates, the deletes and the current revision of the plan, and with o.Scheduling also which
-// nodes are eligible. From the record of a rollout it takes the start, the stable revisions and the chosen nodes, but it
+// nodes are eligible. From the record of a rollout it takes the start, the stable revisions and the chosen nodes. It
 // checks the evidence for each stage that the plan passes.
 //
 // Nodes that lost their pod without the plan count as unavailable, but they alone are no violation.

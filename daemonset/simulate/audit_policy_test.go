@@ -48,11 +48,13 @@ func TestAuditChangingCluster(t *testing.T) {
 	}{
 		{
 			"the steered canary took its node down", after(update(strategy{unavailable: "OnDelete"}, canary+"approval: manual"), lost),
-			deletes, chooses, []simulate.Rule{simulate.PolicyWait, simulate.MaxUnavailable},
+			deletes, chooses,
+			[]simulate.Rule{simulate.PolicyWait, simulate.MaxUnavailable},
 		},
 		{
 			"surge took two nodes down", after(update(strategy{surge: "2"}, "maxUnavailable: 2\nskipDownNodes: true"), lost),
-			creates, nil, []simulate.Rule{simulate.PolicyBudget, simulate.MaxSurge},
+			creates, nil,
+			[]simulate.Rule{simulate.PolicyBudget, simulate.MaxSurge},
 		},
 		{"the first wave is empty", after(update(wide, "waves: [{pool: none}]"), stuck), deletes, passes, wait},
 		{"the approval is missing", after(update(wide, canary+"approval: manual"), simulate.Model{}), deletes, passes, wait},
@@ -63,7 +65,8 @@ func TestAuditChangingCluster(t *testing.T) {
 		{"an old pod is briefly unready", unready, deletes, nil, []simulate.Rule{simulate.PolicyBudget}},
 		{
 			"an undo keeps broken pods", undone(after(update(wide, "partition: 8"), stuck)),
-			func(_ daemonset.Snapshot, p *daemonset.Plan) { p.Deletes = nil }, nil, []simulate.Rule{simulate.WayBack},
+			func(_ daemonset.Snapshot, p *daemonset.Plan) { p.Deletes = nil }, nil,
+			[]simulate.Rule{simulate.WayBack},
 		},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

@@ -60,8 +60,11 @@ func TestFaults(t *testing.T) {
 		{"joins and leaves", strategy{}, canary, simulate.Model{Joins: 3, Leaves: 1}, "Complete, 0 broken, 12 of 12, Complete"},
 		{"crashes end", strategy{}, canary, simulate.Model{CrashRate: 1}, "Complete, 0 broken, 10 of 10, Complete"},
 		{
-			"crashes roll back", strategy{}, canary + "maxFailed: {pods: 1, deadline: 5m, rollback: true}",
-			simulate.Model{CrashRate: 1}, "RolledBack, 1 broken, 1 of 10, TooManyFailed",
+			"crashes roll back",
+			strategy{},
+			canary + "maxFailed: {pods: 1, deadline: 5m, rollback: true}",
+			simulate.Model{CrashRate: 1},
+			"RolledBack, 1 broken, 1 of 10, TooManyFailed",
 		},
 		{"unready", strategy{}, "", simulate.Model{StuckRate: 1, UnreadyRate: 1}, "Stalled, 10 broken, 0 of 10"},
 		{"unready with a policy", strategy{}, "skipDownNodes: true", simulate.Model{StuckRate: 1, UnreadyRate: 1}, "Stalled, 1 broken, 0 of 10, Updating"},
