@@ -181,7 +181,7 @@ func TestController(t *testing.T) {
 func TestScenarios(t *testing.T) {
 	apiserver.Scenarios(t, func(t *testing.T, s *apiserver.Server) func() {
 		t.Helper()
-		_, stop := start(t, clientgo.Config{Client: newClient(t, s), Driver: clusterapi.Config{Now: s.Now}})
+		_, stop := start(t, clientgo.Config{Client: newClient(t, s), Driver: s.DriverConfig()})
 		return func() { require.NoError(t, stop()) }
 	})
 }

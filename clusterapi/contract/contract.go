@@ -76,6 +76,10 @@ type Harness struct {
 	// Timeout limits the waits of the tests. A call can take up to twice as long before it fails. Zero
 	// means 30 seconds.
 	Timeout time.Duration
+
+	// Policies also tests the fields of nodes and pods that only rollout policies read. Set it unless the adapter is never
+	// used with Options.Policy or package steer.
+	Policies bool
 }
 
 // Capability is an optional function of a [Harness].

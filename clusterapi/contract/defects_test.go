@@ -93,6 +93,20 @@ func observeDefects() map[string]defect {
 	}
 }
 
+func policyDefects() map[string]defect {
+	all := map[string]defect{}
+	for field, drop := range map[string]func(*adapter){
+		"metadata.creationTimestamp":   changeNodes(func(node *corev1.Node) { node.CreationTimestamp = metav1.Time{} }),
+		"lastTransitionTime":           changeNodes(func(node *corev1.Node) { node.Status.Conditions[0].LastTransitionTime = metav1.Time{} }),
+		"status.containerStatuses":     changePods(func(pod *corev1.Pod) { pod.Status.ContainerStatuses = nil }),
+		"status.initContainerStatuses": changePods(func(pod *corev1.Pod) { pod.Status.InitContainerStatuses = nil }),
+		"deletionGracePeriodSeconds":   changePods(func(pod *corev1.Pod) { pod.DeletionGracePeriodSeconds = nil }),
+	} {
+		all["Observe drops "+field] = defect{part: "Observe returns what rollout policies read", message: field, adapter: drop}
+	}
+	return all
+}
+
 func createDefects() map[string]defect {
 	const pods, revisions = "CreatePod creates the pod", "CreateRevision creates the revision"
 	const data = "CreateRevision and reads do not change the data"

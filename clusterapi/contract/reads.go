@@ -18,6 +18,7 @@ func readParts() []part {
 		{name: "Observe returns the DaemonSet and all nodes", run: testObserveNodes},
 		{name: "Observe returns all pods", run: testObservePods},
 		{name: "Observe returns all revisions", run: testObserveRevisions},
+		{name: "Observe returns what rollout policies read", run: testObserveForPolicies},
 		{name: "Observe does not return deleted objects", run: testObserveDeleted},
 		{name: "GetDaemonSet and GetRevision return the stored objects", run: testReadsFromServer},
 		{name: "reads return NotFound errors", run: testReadsNotFound},

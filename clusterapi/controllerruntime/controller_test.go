@@ -202,7 +202,7 @@ func startManager(t *testing.T, s *apiserver.Server, owner controllerruntime.Own
 		Controller:     config.Controller{SkipNameValidation: &skip},
 	})
 	require.NoError(t, err)
-	_, err = controllerruntime.SetupWithManager(mgr, controllerruntime.Options{Owner: owner, Driver: clusterapi.Config{Now: s.Now}})
+	_, err = controllerruntime.SetupWithManager(mgr, controllerruntime.Options{Owner: owner, Driver: s.DriverConfig()})
 	require.NoError(t, err)
 	ctx, stop := context.WithCancel(t.Context())
 	ended := make(chan error, 1)

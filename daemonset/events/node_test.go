@@ -14,7 +14,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/events"
-	"github.com/daemonplan/daemonplan/rollout"
+	"github.com/daemonplan/daemonplan/rollout/policy"
 )
 
 func TestAffectsPlacement(t *testing.T) {
@@ -127,36 +127,53 @@ func TestNodeChanged(t *testing.T) {
 	}
 }
 
-// TestNodeChangedWithPolicy checks a node with a pod. A policy can leave out nodes that are down, and make nodes wait for
-// this one.
+// TestNodeChangedWithPolicy checks events that affect only rollouts. The DaemonSets get their policies within a generation.
 func TestNodeChangedWithPolicy(t *testing.T) {
-	ready := func(heartbeat string) *corev1.Node {
+	ready := func(status corev1.ConditionStatus, heartbeat string) *corev1.Node {
 		return newNode(func(n *corev1.Node) {
-			n.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue, Message: heartbeat}}
+			n.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: status, Message: heartbeat}}
 		})
 	}
-	policy := func(*appsv1.DaemonSet) (rollout.Policy, error) { return rollout.Policy{}, nil }
+	downAgain := ready("False", "1")
+	downAgain.Status.Conditions[0].LastTransitionTime.Time = time.Unix(1, 0)
+	pods, excluded := []*corev1.Pod{newPod(ownedBy("a"))}, newNode(tainted(corev1.TaintEffectNoSchedule))
 	for _, tt := range []struct {
 		name      string
 		prev, cur *corev1.Node
+		pods      []*corev1.Pod
 		want      []types.NamespacedName
 	}{
-		{"down", ready("1"), newNode(), keys("a")},
-		{"back", newNode(), ready("1"), keys("a")},
-		{"canary label", newNode(), newNode(func(n *corev1.Node) { n.Labels["canary"] = "true" }), keys("a")},
-		{"no longer eligible", newNode(), newNode(tainted(corev1.TaintEffectNoSchedule)), keys("a")},
-		{"heartbeat", ready("1"), ready("2"), nil},
-		{"deleted", ready("1"), nil, nil},
+		{"down", ready("True", "1"), newNode(), pods, keys("a")},
+		{"back", newNode(), ready("True", "1"), pods, keys("a")},
+		{"not ready", ready("True", "1"), ready("False", "1"), pods, keys("a")},
+		{"unreachable", ready("False", "1"), ready("Unknown", "1"), pods, keys("a")},
+		{"reachable", ready("Unknown", "1"), ready("False", "1"), nil, keys("a")},
+		{"another outage", ready("False", "1"), downAgain, pods, keys("a")},
+		{"canary label", newNode(), newNode(func(n *corev1.Node) { n.Labels["canary"] = "true" }), pods, keys("a")},
+		{"no longer eligible", newNode(), excluded, pods, keys("a")},
+		{"no longer eligible without a pod", newNode(), excluded, nil, keys("a")},
+		{"added, perhaps for the stable template", nil, excluded, nil, keys("a")},
+		{"heartbeat", ready("True", "1"), ready("True", "2"), pods, nil},
+		{"heartbeat while down", ready("False", "1"), ready("False", "2"), pods, nil},
+		{"deleted", ready("True", "1"), nil, pods, keys("a")},
+		{"deleted without a pod", newNode(), nil, nil, keys("a")},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			for _, options := range []daemonset.Options{{}, {Policy: policy}} {
-				index, want := events.NewDaemonSetIndex(options), tt.want
-				index.Update(newDaemonSet("a"))
-				if options.Policy == nil {
-					want = nil
+			affected := func(options daemonset.Options, policies ...string) []types.NamespacedName {
+				index := events.NewDaemonSetIndex(options)
+				for _, text := range policies {
+					index.Update(newDaemonSet("a", func(ds *appsv1.DaemonSet) {
+						ds.Generation, ds.Annotations = 1, map[string]string{policy.Annotation: text}
+					}))
 				}
-				assert.Equal(t, want, index.NodeChanged(tt.prev, tt.cur, []*corev1.Pod{newPod(ownedBy("a"))}))
+				return index.NodeChanged(tt.prev, tt.cur, tt.pods)
 			}
+			annotated := daemonset.Options{Policy: policy.FromAnnotation(policy.Annotation)}
+			assert.Equal(t, tt.want, affected(annotated, "", "partition: 1"))
+			assert.Equal(t, tt.want, affected(annotated, "invalid"))
+			assert.Equal(t, tt.want, affected(daemonset.Options{Steer: true}, ""))
+			assert.Empty(t, affected(annotated, "partition: 1", ""))
+			assert.Empty(t, affected(daemonset.Options{}, "partition: 1"))
 		})
 	}
 }

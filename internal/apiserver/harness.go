@@ -20,6 +20,7 @@ import (
 func Harness(cluster *fake.Cluster, events func() []fake.RecordedEvent) contract.Harness {
 	return contract.Harness{
 		Namespace: "default",
+		Policies:  true,
 		Create: func(t *testing.T, obj runtime.Object) runtime.Object {
 			t.Helper()
 			stored, err := accessTo(t, cluster, obj).create()

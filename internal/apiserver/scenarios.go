@@ -19,12 +19,13 @@ import (
 	"github.com/daemonplan/daemonplan/clusterapi/fake"
 )
 
-// Scenarios tests a complete controller with unknown fields, failed reads, paged lists and throttling. The function start runs
-// the controller with the clock of the server, until stop is called.
+// Scenarios tests a complete controller with unknown fields, failed reads, paged lists, throttling and rollouts. The function
+// start runs the controller with [Server.DriverConfig], until stop is called.
 func Scenarios(t *testing.T, start func(t *testing.T, s *Server) (stop func())) {
 	t.Helper()
 	for name, run := range map[string]func(*scenario){
 		"unknown field": unknownFieldAdded, "failed read": failedRead, "paged lists": pagedLists, "throttling": throttling,
+		"removed canary": removedCanary, "pause and approval": pauseAndApproval,
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := &scenario{Server: New(t), t: t, counts: map[string]int{}}

@@ -21,6 +21,9 @@ func Serve(ctx context.Context, args []string, client kubernetes.Interface, log 
 	return p.serve(ctx, &o, cfg)
 }
 
+// WithoutTemplates returns a plan as /plans shows it.
+var WithoutTemplates = withoutTemplates
+
 // Flags returns the flags with their defaults.
 func Flags() *flag.FlagSet { return new(options).flags(Controller()) }
 

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/plantest"
+	"github.com/daemonplan/daemonplan/rollout/policy"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
@@ -15,6 +17,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/kubernetes/fake"
 	clienttesting "k8s.io/client-go/testing"
+
+	"github.com/daemonplan/daemonplan/examples/controller/command"
 )
 
 func TestPlans(t *testing.T) {
@@ -57,6 +61,37 @@ func TestPlansContainNoSecrets(t *testing.T) {
 		assert.Regexp(t, "(?s)^200\n.*agent", body, path)
 		assert.NotContains(t, body, "secret", path)
 	}
+}
+
+// TestRolloutPlansContainNoSecrets covers the stable template in a rollback and in a new pod.
+func TestRolloutPlansContainNoSecrets(t *testing.T) {
+	old, ds := plantest.DaemonSet("ops/agent", plantest.Image("secret:v1")), plantest.DaemonSet("ops/agent", plantest.Image("secret:v2"))
+	for want, tt := range map[string]struct {
+		policy string
+		pod    *corev1.Pod
+	}{
+		`"rollback"`:   {"maxFailed: {pods: 1, deadline: 1s, rollback: true}", plantest.Pod(ds, "b", plantest.NotReady())},
+		`"MissingPod"`: {"{canary: {nodes: 1}, keepStable: true}", plantest.Pod(old, "b")},
+		`"StablePod"`:  {"{paused: true, keepStable: true}", plantest.Pod(old, "b")},
+	} {
+		ds.Annotations = map[string]string{policy.Annotation: tt.policy}
+		s := plantest.Snapshot(ds, old, ds, node("a"), node("b"), node("c"), plantest.Pod(old, "a"), tt.pod)
+		s.Now = s.Now.Add(time.Hour)
+		plan, err := daemonset.Compute(s, daemonset.Options{Policy: policy.FromAnnotation(policy.Annotation)})
+		require.NoError(t, err)
+		body, err := json.Marshal(command.WithoutTemplates(plan))
+		require.NoError(t, err)
+		assert.Contains(t, string(body), want)
+		assert.NotContains(t, string(body)+daemonset.Describe(plan), "secret", want)
+	}
+}
+
+func TestPhaseIsPublished(t *testing.T) {
+	ds := daemonSet("agent", "")
+	ds.Annotations = map[string]string{policy.Annotation: "canary: {nodes: 1}"}
+	client := newClient(ds)
+	start(t, client, "--leader-elect=false", "--listen=")
+	eventually(t, func() bool { return len(events(t, client)["Complete"]) > 0 })
 }
 
 // TestHostHeader requires that a web page cannot read plans through DNS rebinding. Metrics and probes contain no secrets,

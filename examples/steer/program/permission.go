@@ -7,6 +7,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	authorizationv1 "k8s.io/api/authorization/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes"
@@ -42,8 +43,8 @@ func (p *permissions) mayRecord(ctx context.Context, ds *appsv1.DaemonSet, now t
 		return last.allowed
 	}
 	allowed, err := p.review(ctx, ds.Namespace)
-	if err != nil { // only a write can tell
-		allowed = !last.refused
+	if err != nil { // the program tries a write, whose refusal counts only if reviews are forbidden too
+		allowed = !last.refused || !apierrors.IsForbidden(err)
 	}
 	p.known.Store(key, permission{allowed: allowed, generation: ds.Generation, reviewed: now})
 	return allowed

@@ -62,7 +62,7 @@ func start(t *testing.T, ds *appsv1.DaemonSet, dryRun bool) (*fake.Clientset, ht
 		}
 		objects = append(objects, pod, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name, UID: types.UID(name)}})
 	}
-	cfg := clientgo.Config{Client: fake.NewClientset(objects...)}
+	cfg := clientgo.Config{Client: new(role).serve(fake.NewClientset(objects...))}
 	cfg.Driver.DryRun = dryRun
 	cfg.Driver.Options.Policy = policy.FromAnnotation(policy.Annotation)
 	program.New().Configure(&cfg)
@@ -141,8 +141,8 @@ func TestPermissions(t *testing.T) {
 		}
 	}
 	assert.Equal(t, []string{
-		"nodes: list,watch", "pods: list,watch,delete", "daemonsets,controllerrevisions: list,watch", "daemonsets/status: patch",
-		"events: create,patch", "leases: create", "leases: get,update",
+		"nodes: list,watch", "pods: list,watch,delete", "daemonsets: get,list,watch", "controllerrevisions: list,watch,update",
+		"daemonsets/status: patch", "events: create,patch", "leases: create", "leases: get,update",
 	}, granted)
 }
 
