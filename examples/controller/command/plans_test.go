@@ -65,7 +65,8 @@ func TestPlansContainNoSecrets(t *testing.T) {
 
 // TestRolloutPlansContainNoSecrets covers the stable template in a rollback and in a new pod.
 func TestRolloutPlansContainNoSecrets(t *testing.T) {
-	old, ds := plantest.DaemonSet("ops/agent", plantest.Image("secret:v1")), plantest.DaemonSet("ops/agent", plantest.Image("secret:v2"))
+	old, ds := plantest.DaemonSet("ops/agent", plantest.Image("v1")), plantest.DaemonSet("ops/agent", plantest.Image("v2"))
+	old.Spec.Template.Spec.Containers[0].Args = []string{"--token=secret"}
 	for want, tt := range map[string]struct {
 		policy string
 		pod    *corev1.Pod

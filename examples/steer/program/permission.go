@@ -2,11 +2,14 @@ package program
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"time"
 
+	"github.com/daemonplan/daemonplan/daemonset/steer"
 	appsv1 "k8s.io/api/apps/v1"
 	authorizationv1 "k8s.io/api/authorization/v1"
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -43,8 +46,13 @@ func (p *permissions) mayRecord(ctx context.Context, ds *appsv1.DaemonSet, now t
 		return last.allowed
 	}
 	allowed, err := p.review(ctx, ds.Namespace)
-	if err != nil { // the program tries a write, whose refusal counts only if reviews are forbidden too
-		allowed = !last.refused || !apierrors.IsForbidden(err)
+	switch {
+	case apierrors.IsForbidden(err): // only a write can tell
+		allowed = !last.refused
+	case err != nil: // the program keeps what it has promised, also after a restart
+		allowed = slices.ContainsFunc(ds.Status.Conditions, func(c appsv1.DaemonSetCondition) bool {
+			return c.Type == steer.Recorded && c.Status == corev1.ConditionTrue
+		})
 	}
 	p.known.Store(key, permission{allowed: allowed, generation: ds.Generation, reviewed: now})
 	return allowed

@@ -238,6 +238,14 @@ func TestWebhookRefusesRecord(t *testing.T) {
 	require.Equal(t, "Generation2 Recorded 3", w.state("ops"))
 }
 
+func TestOldRoleWithFailingReviews(t *testing.T) {
+	w := newWorld(t, 3, role{err: apierrors.NewServiceUnavailable("not now")})
+	w.forbidRecords()
+	w.run(time.Minute)
+	w.update("v2", time.Minute)
+	require.Equal(t, "Generation2 NoRecord 3", w.state("ops"))
+}
+
 func TestForbiddenReviews(t *testing.T) {
 	w := newWorld(t, 3, role{err: errForbidden})
 	w.run(time.Minute)
