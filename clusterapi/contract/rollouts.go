@@ -5,8 +5,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
-	"github.com/daemonplan/daemonplan/rollout"
 )
 
 // testObserveForPolicies checks nodes and pods. The other parts already require complete revisions, which contain the record.
@@ -39,8 +37,8 @@ func testObserveForPolicies(s *suite) {
 
 func nodeFieldsForPolicies(node *corev1.Node) *corev1.Node {
 	fields := &corev1.Node{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: node.CreationTimestamp}}
-	if c := rollout.Outage(node); c != nil {
-		fields.Status.Conditions = []corev1.NodeCondition{{Type: c.Type, Status: c.Status, LastTransitionTime: c.LastTransitionTime}}
+	for _, c := range node.Status.Conditions {
+		fields.Status.Conditions = append(fields.Status.Conditions, corev1.NodeCondition{Type: c.Type, Status: c.Status, LastTransitionTime: c.LastTransitionTime})
 	}
 	return fields
 }

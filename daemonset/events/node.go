@@ -9,7 +9,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/daemonplan/daemonplan/placement"
-	"github.com/daemonplan/daemonplan/rollout"
 )
 
 // AffectsPlacement reports whether a node event can change where DaemonSets run pods. As in
@@ -39,17 +38,18 @@ func affectsRollouts(prev, cur *corev1.Node) bool {
 	if prev == nil || cur == nil {
 		return prev != cur
 	}
-	a, b := rollout.Outage(prev), rollout.Outage(cur)
-	if a == nil || b == nil {
-		return a != b || isReady(prev) != isReady(cur)
-	}
-	return a.Status != b.Status || !a.LastTransitionTime.Equal(&b.LastTransitionTime)
+	a, b := readyCondition(prev), readyCondition(cur)
+	return a.Status != b.Status || b.Status != corev1.ConditionTrue && !a.LastTransitionTime.Equal(&b.LastTransitionTime)
 }
 
-func isReady(node *corev1.Node) bool {
-	return slices.ContainsFunc(node.Status.Conditions, func(c corev1.NodeCondition) bool {
-		return c.Type == corev1.NodeReady && c.Status == corev1.ConditionTrue
-	})
+// readyCondition returns the Ready condition of the node, or an empty one.
+func readyCondition(node *corev1.Node) corev1.NodeCondition {
+	for _, c := range node.Status.Conditions {
+		if c.Type == corev1.NodeReady {
+			return c
+		}
+	}
+	return corev1.NodeCondition{}
 }
 
 // NodeChanged returns the DaemonSets that a node event affects. If [DaemonSetIndex.AffectsNode] returns false, it
