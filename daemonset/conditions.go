@@ -25,8 +25,11 @@ const (
 // If the phase or its message has changed, Report also returns an event.
 //
 // After the end of an update, a new node or a pod that restarts does not change the conditions, unless the node needs help.
-// If the rollout is nil, the conditions of an earlier policy become false, unless a program steers the DaemonSet.
+// If the rollout is nil, the conditions of an earlier policy become false. A controller leaves them to a program that steers.
 func (r *Rollout) Report(ds *appsv1.DaemonSet, now time.Time) ([]appsv1.DaemonSetCondition, []Event) {
+	if (r == nil || !r.Steered) && condition.IsTrue(ds, condition.Steered) { // two programs would overwrite each other for ever
+		return nil, nil
+	}
 	if r == nil {
 		return withoutPolicy(ds, now), nil
 	}
@@ -69,7 +72,7 @@ func generationReason(ds *appsv1.DaemonSet) string { return fmt.Sprint("Generati
 
 func withoutPolicy(ds *appsv1.DaemonSet, now time.Time) []appsv1.DaemonSetCondition {
 	shown := condition.IsTrue(ds, Reconciling) || condition.IsTrue(ds, Stalled) || condition.IsTrue(ds, RolledOut)
-	if !shown || condition.Of(ds, RolledOut).Type == "" || condition.IsTrue(ds, condition.Steered) {
+	if !shown || condition.Of(ds, RolledOut).Type == "" {
 		return nil
 	}
 	text := condition.Text{Reason: "NoPolicy", Message: "No rollout policy applies.", Since: now}

@@ -2,6 +2,7 @@ package daemonset
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
@@ -12,6 +13,7 @@ import (
 // all show it. Besides those of package rollout, the phase can be InvalidPolicy, UnreadableRecord or NoEligibleNodes.
 type Rollout struct {
 	rollout.Account
+	Steered  bool   `json:"steered,omitempty"` // see Options.Steer
 	Stalled  bool   `json:"stalled,omitempty"` // the user must correct something
 	Message  string `json:"message"`           // what the phase means, and the next step for the user
 	Stable   string `json:"stable,omitempty"`  // the hash of the stable revision
@@ -28,7 +30,7 @@ const NoEligibleNodes rollout.Phase = "NoEligibleNodes"
 func (c *cluster) account() *Rollout {
 	r := &Rollout{
 		Account: c.totals.update.Account(&c.rollout), Stable: c.attempt.Record.Stable, Approval: c.revision.Hash,
-		Recheck: planTime(c.timers.next.recheck),
+		Steered: c.options.Steer, Recheck: planTime(c.timers.next.recheck),
 	}
 	if c.attempt.Record.StaleApproval {
 		r.Approval = c.attempt.Names[0]
@@ -38,8 +40,17 @@ func (c *cluster) account() *Rollout {
 	} else if c.selectsNoNode() {
 		r.Phase = NoEligibleNodes
 	}
-	r.Message, r.Stalled = c.message(r)
+	if r.Message, r.Stalled = c.reported.Message, c.reported.Stalled; !r.sameMessage(&c.reported) {
+		r.Message, r.Stalled = c.message(r)
+		c.reported = *r
+	}
 	return r
+}
+
+// sameMessage reports whether two accounts of one cluster agree in everything that their message depends on.
+func (r *Rollout) sameMessage(o *Rollout) bool {
+	return r.Phase == o.Phase && r.WayBack == o.WayBack && r.Stable == o.Stable && r.Approval == o.Approval && r.Failed == o.Failed &&
+		(r.Incomplete == 0) == (o.Incomplete == 0) && slices.Equal(r.NeedHelp, o.NeedHelp) && slices.Equal(r.LeftOut, o.LeftOut)
 }
 
 // String returns the phase, the stage and the message in one line.

@@ -87,9 +87,11 @@ func (t *Totals) newSelection(in *Input) selection {
 		s.ordinary.restrict(0, t.pace.OnlyRepairs)
 	}
 	t.keepReason = s.start.reason
-	disrupted := t.nodes[isDisrupted]
 	s.remaining = t.budgetOf(in.budget()-t.usesBudget, t.unavailable, func(b *bucket) int { return b.unavailable })
-	s.unreached = t.budgetOf(in.budget()-disrupted, disrupted, func(b *bucket) int { return b.disrupted })
+	if slices.ContainsFunc(t.buckets, func(b *bucket) bool { return b.steps[LimitReached] > 0 }) {
+		disrupted := t.nodes[isDisrupted]
+		s.unreached = t.budgetOf(in.budget()-disrupted, disrupted, func(b *bucket) int { return b.disrupted })
+	}
 	return s
 }
 

@@ -183,6 +183,9 @@ func TestMessages(t *testing.T) {
 		{"Nooo", "maxFailed: {pods: 1, deadline: 1ms}", nil},
 		{"oooo", "canary: {nodeSelector: {pool: canary}}", nil},
 		{"oooo", "pause: true", nil},
+		{"oooo", "keepStable: true", nil},
+		{"oooo", "", func(ds *appsv1.DaemonSet) { ds.Annotations[policy.PausedAnnotation] = "true" }},
+		{"----", "", func(ds *appsv1.DaemonSet) { ds.Spec.Template.Spec.NodeSelector = map[string]string{"pool": "typo"} }},
 		{"oooo", "", func(ds *appsv1.DaemonSet) { ds.Spec.UpdateStrategy.Type = appsv1.RollingUpdateDaemonSetStrategyType }},
 		{"oooo", "", func(ds *appsv1.DaemonSet) { ds.Generation++ }},
 		{"oooo", "", func(ds *appsv1.DaemonSet) {

@@ -67,6 +67,7 @@ func (c *Cluster) Run(command string) (string, error) {
 func (c *Cluster) outputCommands() map[string]func([]string) (string, error) {
 	return map[string]func([]string) (string, error){
 		"plan":   c.showPlan,
+		"sync":   c.sync,
 		"json":   c.showJSON,
 		"object": c.showPod,
 	}
@@ -89,6 +90,8 @@ func (c *Cluster) changeCommands() map[string]func([]string) error {
 		"pod":       c.addPod,
 		"other":     c.addOtherPod,
 		"revision":  c.addRevisions,
+		"annotate":  c.annotate,
+		"record":    c.setRecord,
 		"remove":    c.remove,
 		"remember":  c.rememberSuspended,
 		"backoff":   c.addBackoff,

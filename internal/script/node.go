@@ -57,6 +57,7 @@ func (c *Cluster) changeNode(words []string) error {
 			"memory-pressure":   condition(corev1.NodeMemoryPressure, corev1.ConditionTrue),
 			"disk-pressure":     condition(corev1.NodeDiskPressure, corev1.ConditionTrue),
 			"not-ready":         condition(corev1.NodeReady, corev1.ConditionFalse),
+			"unreachable":       condition(corev1.NodeReady, corev1.ConditionUnknown),
 			"draining":          condition("DrainInProgress", corev1.ConditionTrue),
 			"shutting-down":     condition("GracefulNodeShutdownInProgress", corev1.ConditionTrue),
 			"not-shutting-down": condition("GracefulNodeShutdownInProgress", corev1.ConditionFalse),

@@ -27,6 +27,7 @@ import (
 //	surge=or-replace        replace the pod in place if both pods do not fit
 //	comparison-tolerations  support the toleration operators Gt and Lt
 //	policy=JSON             rollout policy, without spaces
+//	annotated               the rollout policy is in the annotation of the DaemonSet
 func (c *Cluster) showPlan(words []string) (string, error) {
 	only := ""
 	var o daemonset.Options
@@ -38,6 +39,7 @@ func (c *Cluster) showPlan(words []string) (string, error) {
 		"profile":                oneOf(&o.EmulatedVersion, map[string]rollout.EmulatedVersion{"v1.27": rollout.Kubernetes127, "v1.12": rollout.Kubernetes112}),
 		"comparison-tolerations": flag(&o.Placement.ComparisonTolerations),
 		"omit-toleration":        func(key string) error { o.Placement.OmitTolerations = []string{key}; return nil },
+		"annotated":              func(string) error { o.Policy = policy.FromAnnotation(policy.Annotation); return nil },
 		"policy": func(value string) error {
 			o.Policy = func(ds *appsv1.DaemonSet) (rollout.Policy, error) {
 				ds = ds.DeepCopy()

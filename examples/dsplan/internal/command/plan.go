@@ -30,7 +30,7 @@ type planView struct{}
 
 func (planView) text(p planned) string {
 	text := daemonset.Describe(p.plan)
-	if p.plan.Rollout != nil && steer.IsRequested(p.snapshot.Objects.DaemonSet) {
+	if p.plan.Rollout != nil && p.plan.Rollout.Steered {
 		text += "steered  " + p.plan.Rollout.String() + "\n"
 	}
 	return text

@@ -1,0 +1,50 @@
+package main_test
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+// TestRollouts runs the command in the line "# run:" of each dump. The output must match each "# want:", and no "# never:".
+func TestRollouts(t *testing.T) {
+	files, err := filepath.Glob("testdata/rollouts/*.yaml")
+	require.NoError(t, err)
+	require.NotEmpty(t, files)
+	for _, file := range files {
+		t.Run(filepath.Base(file), func(t *testing.T) {
+			content, err := os.ReadFile(file)
+			require.NoError(t, err)
+			header := map[string][]string{}
+			for _, line := range regexp.MustCompile(`(?m)^# (\w+): (.*)$`).FindAllStringSubmatch(string(content), -1) {
+				header[line[1]] = append(header[line[1]], line[2])
+			}
+			require.Positive(t, len(header["want"])+len(header["never"]))
+			got := dsplan("", strings.Fields(strings.ReplaceAll(header["run"][0], "{}", file))[1:]...)
+			require.Contains(t, []int{0, 3, 4}, got.status, got.err)
+			for _, pattern := range header["want"] {
+				assert.Regexp(t, "(?m)"+pattern, got.out, header["why"])
+			}
+			for _, pattern := range header["never"] {
+				assert.NotRegexp(t, "(?m)"+pattern, got.out, header["why"])
+			}
+		})
+	}
+}
+
+func TestSteeredCanaryWaits(t *testing.T) {
+	const file = "testdata/rollouts/status-of-steered-daemonset.yaml"
+	for _, command := range []string{"status", "explain", "plan", "simulate"} {
+		for _, output := range []string{"text", "json"} {
+			got := dsplan("", command, "-f", file, "-o", output)
+			assert.Contains(t, got.out, "daemonplan.dev/approved-revision=v2", "%s -o %s", command, output)
+			assert.NotContains(t, got.out, "UpdateOnDelete")
+		}
+	}
+	assert.Equal(t, 3, dsplan("", "status", "-f", file).status)
+}

@@ -1,0 +1,45 @@
+package rollout_test
+
+import (
+	"encoding/json"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/util/intstr"
+
+	"github.com/daemonplan/daemonplan/rollout"
+)
+
+// version1 is stored in clusters. Every later release must read it in the same way.
+const version1 = `{"version":1,"attempt":4,"started":"2026-03-10T12:00:00Z","stable":"v2","previous":"v1","stages":"qsA23aDE",` +
+	`"passed":1,"opened":"2026-03-10T13:00:00Z","chosen":["3EyGAeyM"],"failed":["30yGAfGl"],"early":["3kyGAe_y"],"staleApproval":true,"keepStable":true}`
+
+func TestRecordVersion1(t *testing.T) {
+	record, err := rollout.ParseRecord([]byte(version1))
+	require.NoError(t, err)
+	attempt := rollout.Attempt{Rules: rollout.Rules{KeepStable: true, Stages: []*rollout.Stage{
+		{Nodes: intstr.FromString("10%")}, {Selector: labels.SelectorFromSet(labels.Set{"zone": "a", "pool": "x"})},
+	}}}
+	attempt.Resume(record)
+	noon := time.Date(2026, 3, 10, 12, 0, 0, 0, time.UTC)
+	node := func(name string) []rollout.Digest { return []rollout.Digest{rollout.DigestOf(name)} }
+	require.Equal(t, rollout.Record{
+		Version: 1, Attempt: 4, Started: noon, Stable: "v2", Previous: "v1", Stages: record.Stages, Passed: 1, Opened: noon.Add(time.Hour),
+		Chosen: node("a"), Failed: node("b"), Early: node("c"), StaleApproval: true, KeepStable: true,
+	}, attempt.Record)
+	text, err := json.Marshal(record)
+	require.NoError(t, err)
+	require.Equal(t, version1, string(text))
+}
+
+func TestUnreadableRecords(t *testing.T) {
+	for _, give := range []string{
+		"", "null", "[]", "{}", `{"version":2,"attempt":1}`, `{"version":1}`, `{"version":1,"attempt":1,"passed":-1}`,
+		`{"version":1,"attempt":1,"chosen":["a"]}`, `{"version":1,"attempt":1,"started":"noon"}`, version1 + version1,
+	} {
+		_, err := rollout.ParseRecord([]byte(give))
+		require.Error(t, err, give)
+	}
+}
