@@ -53,7 +53,7 @@ func (c *cluster) allUpdates(yield func(*rollout.NodeUpdate) bool) {
 func (c *cluster) evaluateChanged() {
 	c.setUpdateRules()
 	changed, unused := c.changed, false
-	c.changed = nil
+	c.changed = changed[:0] // the loop marks only nodes that it has read
 	for _, n := range changed {
 		n.changed = false
 		c.totals.subtract(&n.outcome)
@@ -65,6 +65,7 @@ func (c *cluster) evaluateChanged() {
 		c.timers.set(n, c.timerOf(n))
 		unused = unused || n.unused()
 	}
+	clear(changed[len(c.changed):])
 	c.timers.refresh()
 	if unused {
 		c.nodes = slices.DeleteFunc(c.nodes, (*node).unused)

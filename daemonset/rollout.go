@@ -56,8 +56,8 @@ func (r *Rollout) sameMessage(o *Rollout) bool {
 // String returns the phase, the stage and the message in one line.
 func (r *Rollout) String() string {
 	text := string(r.Phase)
-	if r.Stage > 0 && r.Incomplete > 0 {
-		text += fmt.Sprintf(" in stage %d of %d, %d of %s done", r.Stage, r.Stages, r.Baked, plain.Count(r.Members, "member"))
+	if r.Members > 0 && r.Incomplete > 0 {
+		text += fmt.Sprintf(" in stage %d of %d, %d of %s complete", r.Stage, r.Stages, r.Baked, plain.Count(r.Members, "member"))
 	}
 	return plain.Printable(text + ": " + r.Message)
 }

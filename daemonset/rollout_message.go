@@ -21,7 +21,7 @@ func (c *cluster) message(r *Rollout) (text string, stalled bool) {
 	}
 	switch {
 	case len(r.NeedHelp) > 0:
-		text = "Repair these nodes, or delete their pods to retry: " + someNames(r.NeedHelp) + ". " + text
+		text = "These nodes are down or lack a working pod: " + someNames(r.NeedHelp) + ". Repair them, or delete their pods to retry. " + text
 	case len(r.LeftOut) > 0 && r.Incomplete == 0 && !stalled:
 		text += " Nodes that are left out: " + someNames(r.LeftOut) + "."
 	}

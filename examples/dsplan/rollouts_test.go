@@ -26,7 +26,8 @@ func TestRollouts(t *testing.T) {
 			}
 			require.Positive(t, len(header["want"])+len(header["never"]))
 			got := dsplan("", strings.Fields(strings.ReplaceAll(header["run"][0], "{}", file))[1:]...)
-			require.Contains(t, []int{0, 3, 4}, got.status, got.err)
+			require.Empty(t, got.err)
+			require.Regexp(t, `(?m)^(node |outcome |  desired )`, got.out)
 			for _, pattern := range header["want"] {
 				assert.Regexp(t, "(?m)"+pattern, got.out, header["why"])
 			}
