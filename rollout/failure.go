@@ -33,8 +33,7 @@ func recoveredAt(pod *corev1.Pod, deadline time.Duration) time.Time {
 	if restarts < 2 {
 		return time.Time{}
 	}
-	count := time.Duration(restarts)
-	return ReadyChanged(pod).Add(count * min(deadline, longest/count))
+	return ReadyChanged(pod).Add(time.Duration(restarts) * min(deadline, longest/time.Duration(restarts)))
 }
 
 // containerProblems returns the most restarts of one container, and whether a container waits because of an error.

@@ -88,6 +88,9 @@ func (t *Totals) newSelection(in *Input) selection {
 	}
 	t.keepReason = s.start.reason
 	s.remaining = t.budgetOf(in.budget()-t.usesBudget, t.unavailable, func(b *bucket) int { return b.unavailable })
+	if in.Budget.MaxSurge > 0 && t.pace.Budget > 0 && t.progress.Unavailable >= t.pace.Budget { // maxSurge can be full too
+		s.remaining.all.reason = TooManyUnavailable
+	}
 	if slices.ContainsFunc(t.buckets, func(b *bucket) bool { return b.steps[LimitReached] > 0 }) {
 		disrupted := t.nodes[isDisrupted]
 		s.unreached = t.budgetOf(in.budget()-disrupted, disrupted, func(b *bucket) int { return b.disrupted })
