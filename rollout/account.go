@@ -82,9 +82,10 @@ func (t *Totals) phase(a *Attempt, wait Reason) Phase {
 	return t.phaseWithoutStage(a, wait)
 }
 
-// isComplete is false if all nodes are left out.
+// isComplete is false if all nodes are left out. It is also false while a repair waits, so that the user learns why.
 func (t *Totals) isComplete() bool {
-	return t.nodes[isIncomplete] == 0 && t.selected == 0 && (t.nodes[isUpdated] > 0 || t.nodes[isLeftOut] == 0)
+	repairs := slices.ContainsFunc(t.buckets, func(b *bucket) bool { return b.steps[LimitRepair] > 0 })
+	return t.nodes[isIncomplete] == 0 && !repairs && t.selected == 0 && (t.nodes[isUpdated] > 0 || t.nodes[isLeftOut] == 0)
 }
 
 // phaseWithoutStage also covers policies that order the nodes with a Pace.

@@ -16,7 +16,7 @@ const (
 	isDisrupted              // the node is reached and not complete
 	isBroken                 // see nodeState.broken
 	isFailing                // see nodeState.failing
-	needsHelp                // the update waits for the node, which fails, is down or gets no pod
+	needsHelp                // the update waits for the node, which fails, is down, has a broken updated pod or gets no pod
 
 	// Facts about the record.
 	failsNewly  // the node fails, and is not in Record.Failed
@@ -28,7 +28,7 @@ const (
 	isNew           // the node joined after the stage opened
 	isNeeded        // a stage with a large enough number waits until the node is a member
 	isSpare         // the node can be chosen, and is not
-	isReachedSpare  // the same, and the node is reached
+	isReachedSpare  // the same, and the node is not new and has or gets an updated pod anyway
 	isUnfit         // the node is chosen, and can no longer be a member
 	isMember        // the node belongs to the stage
 	isUnstarted     // the member is not reached
@@ -56,7 +56,7 @@ func (s *nodeState) facts() facts {
 	f.set(isIncomplete, takesPart && !complete)
 	f.set(isLeftOut, counted && !takesPart && !complete)
 	f.set(isReached, s.reached)
-	f.set(isDisrupted, s.reached && !complete)
+	f.set(isDisrupted, s.reached && !complete && !s.lacksFirstPod())
 	s.addFailureFacts(&f)
 	if stage := s.attempt.openStage(); stage != nil {
 		s.addStageFacts(&f, stage)
@@ -85,7 +85,7 @@ func (s *nodeState) addFailureFacts(f *facts) {
 
 // keepsFailingPod is false for a pod that has ended. A controller replaces it again and again, and the account would change each time.
 func (s *nodeState) keepsFailingPod() bool {
-	return s.failing && (s.updated == nil || s.updated.Object.Status.Phase != corev1.PodFailed)
+	return (s.failing || s.stuck && s.takesPart()) && (s.updated == nil || s.updated.Object.Status.Phase != corev1.PodFailed)
 }
 
 func (s *nodeState) addStageFacts(f *facts, stage *Stage) {
@@ -116,7 +116,7 @@ func (s *nodeState) addChoiceFacts(f *facts) {
 	f.set(isChosen, s.chosen)
 	f.set(isNeeded, needed)
 	f.set(isSpare, fit && !s.chosen)
-	f.set(isReachedSpare, f.has(isSpare) && s.reached)
+	f.set(isReachedSpare, f.has(isSpare) && s.reached && !s.Missing && !f.has(isNew))
 	f.set(isUnfit, !fit && s.chosen)
 }
 

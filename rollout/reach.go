@@ -25,6 +25,7 @@ type nodeState struct {
 	turn    bool      // the stages let the node update
 	reached bool      // the attempt can be the cause of a problem on the node
 	broken  bool      // the outdated pod is broken
+	stuck   bool      // the updated pod is broken, whatever the cause
 	failing bool      // the node is reached, and its updated pod is broken or crashes
 	skipped Reason    // why the rules leave out the node; empty if they do not
 	recheck time.Time // when broken or failing changes by itself; zero means never
@@ -44,8 +45,8 @@ func (in *Input) stateOf(n *Node, terms *Terms) nodeState {
 	s.chosen = inSet(s.attempt.Record.Chosen, s.digest)
 	s.turn = s.hasTurn()
 	s.reached = !terms.Exempt && s.isReached()
-	s.broken = s.isBroken(s.outdated)
-	s.failing = s.reached && (terms.Failed || s.isBroken(s.updated) || s.crashes())
+	s.broken, s.stuck = s.isBroken(s.outdated), s.isBroken(s.updated)
+	s.failing = s.reached && (terms.Failed || s.stuck || s.crashes())
 	s.skipped = s.skipReason()
 	return s
 }
@@ -97,7 +98,10 @@ func (s *nodeState) unreachable() bool {
 }
 
 // waitsToBeAdded reports whether the node gets its first pod only in its turn.
-func (s *nodeState) waitsToBeAdded() bool { return s.Missing && s.Role == Added && !s.turn }
+func (s *nodeState) waitsToBeAdded() bool { return s.lacksFirstPod() && !s.turn }
+
+// lacksFirstPod reports whether the node needs a pod, and only the current template selects it.
+func (s *nodeState) lacksFirstPod() bool { return s.Missing && s.Role == Added }
 
 // isRemoved reports whether the update has taken the pod from a node that only the stable template selects.
 func (s *nodeState) isRemoved() bool { return s.Role == Removed && s.turn && len(s.Pods) == 0 }

@@ -1,0 +1,127 @@
+package promises_test
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/daemonplan/daemonplan/clusterapi"
+	"github.com/daemonplan/daemonplan/daemonset"
+)
+
+// api connects the Driver to the cluster, and shows its writes to the judge.
+type api struct {
+	*program
+	clusterapi.ClusterAPI // nil, because no run needs the other methods
+}
+
+var (
+	errRefused  = errors.New("the write was refused, or the program has crashed")
+	errConflict = apierrors.NewConflict(schema.GroupResource{}, "", errors.New("the object has changed"))
+)
+
+// admit decides whether a write arrives. After a crash, none does.
+func (a api) admit(isCurrent bool) error {
+	if a.now < calm && a.chance(2) {
+		a.driver = nil
+		a.saw("a crash", true)
+	}
+	switch {
+	case a.driver == nil, a.now < calm && a.chance(6):
+		return errRefused
+	case !isCurrent:
+		return errConflict
+	}
+	return nil
+}
+
+func (a api) Observe(context.Context, types.NamespacedName) (daemonset.Objects, error) {
+	o := daemonset.Objects{DaemonSet: a.cache.spec.object, Revisions: a.cache.revisions}
+	for _, n := range a.cache.nodes {
+		o.Nodes = append(o.Nodes, n.object)
+	}
+	for _, p := range a.cache.pods {
+		o.Pods = append(o.Pods, p.object)
+	}
+	return o, nil
+}
+
+func (a api) GetDaemonSet(context.Context, types.NamespacedName) (*appsv1.DaemonSet, error) {
+	return a.spec.object.DeepCopy(), nil
+}
+
+func (a api) CreatePod(_ context.Context, o *corev1.Pod) (*corev1.Pod, error) {
+	if err := a.admit(true); err != nil {
+		return nil, err
+	}
+	if find(a.pods, func(p *pod) bool { return p.name == o.Name }) != nil {
+		return nil, apierrors.NewAlreadyExists(schema.GroupResource{}, o.Name)
+	}
+	term := o.Spec.Affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution.NodeSelectorTerms[0]
+	p := a.addPod(o.Name, term.MatchFields[0].Values[0], o.Labels[hashLabel], o.Labels[generationLabel])
+	a.check(p.template.image() == o.Spec.Containers[0].Image, "a pod has the hash of another template")
+	a.judge.podCreated(p)
+	return p.object, nil
+}
+
+func (a api) DeletePod(_ context.Context, ref daemonset.Ref) error {
+	if err := a.admit(true); err != nil {
+		return err
+	}
+	hasUID := func(p *pod) bool { return p.object.UID == ref.UID }
+	a.judge.podDeleted(find(a.cache.pods, hasUID))
+	p := find(a.pods, hasUID)
+	if p == nil {
+		return apierrors.NewNotFound(schema.GroupResource{}, ref.Name)
+	}
+	a.terminate(p)
+	return nil
+}
+
+func (a api) CreateRevision(ctx context.Context, r *appsv1.ControllerRevision) (*appsv1.ControllerRevision, error) {
+	return a.UpdateRevision(ctx, r)
+}
+
+func (a api) UpdateRevision(_ context.Context, r *appsv1.ControllerRevision) (*appsv1.ControllerRevision, error) {
+	a.check(!a.noRecord, "steering writes a revision without the permission")
+	old := cmp.Or(a.revision(r.Name), &appsv1.ControllerRevision{})
+	if err := a.admit(old.ResourceVersion == r.ResourceVersion); err != nil {
+		a.judge.unrecorded = true
+		return nil, err
+	}
+	a.logf("  record %s", r.Annotations[daemonset.RecordAnnotation])
+	return a.putRevision(r.DeepCopy()), nil
+}
+
+func (a api) DeleteRevision(_ context.Context, ref daemonset.Ref) error {
+	err := a.admit(true)
+	if err == nil {
+		a.revisions = filter(a.revisions, func(r *appsv1.ControllerRevision) bool { return r.UID != ref.UID })
+	}
+	return err
+}
+
+func (a api) PatchDaemonSet(_ context.Context, _ daemonset.Ref, patch []byte) (*appsv1.DaemonSet, error) {
+	if err := a.admit(strings.Contains(string(patch), `"resourceVersion":"`+a.spec.object.ResourceVersion+`"`)); err != nil {
+		return nil, err
+	}
+	a.judge.rolledBack(a.templateIn(patch))
+	a.user.apply(a.templateIn(patch))
+	return a.spec.object, nil
+}
+
+func (a api) UpdateStatus(_ context.Context, ds *appsv1.DaemonSet) (*appsv1.DaemonSet, error) {
+	if err := a.admit(ds.ResourceVersion == a.spec.object.ResourceVersion); err != nil {
+		return nil, err
+	}
+	return a.putStatus(ds.Status), nil
+}
+
+func (api) RecordEvent(context.Context, daemonset.Ref, daemonset.Event) {}

@@ -1,0 +1,112 @@
+package promises_test
+
+import (
+	corev1 "k8s.io/api/core/v1"
+)
+
+// behavior is what the pods of a template do.
+type behavior string
+
+const (
+	good            behavior = "good"
+	neverReady      behavior = "neverReady"
+	failsOnOldNodes behavior = "failsOnOldNodes"
+	crashes         behavior = "crashes"      // now and then
+	hurtsNode       behavior = "hurtsNode"    // until the pod is gone
+	wrecksNode      behavior = "wrecksNode"   // until a good pod runs
+	killsKubelet    behavior = "killsKubelet" // until the user removes the pod
+)
+
+// disturb causes at most one fault.
+func (c *cluster) disturb() {
+	n := pick(c.dice, c.nodes...)
+	isSick := n.state != up || count(c.podsOn(n.name), func(p *pod) bool { return !p.ready && c.now-p.created > minute }) > 0
+	switch x := c.IntN(100); {
+	case x < 8 && len(c.nodes) < 9:
+		c.joinAny()
+	case x < 12:
+		n.fault = pick(c.dice, notReady, unreachable)
+	case x < 16: // an eviction
+		for _, p := range c.podsOn(n.name) {
+			c.terminate(p)
+		}
+	case x < 20: // a service that the old pods need is briefly down
+		for _, p := range filter(c.pods, func(p *pod) bool { return p.template != c.spec.template }) {
+			p.unreadyUntil = max(p.unreadyUntil, c.now+2*minute)
+		}
+	case x < 22:
+		c.registryDownUntil = c.now + 5*minute
+	case x < 25:
+		c.changeNode(n, func(n *node) { n.taint = pick(c.dice, corev1.TaintEffectNoSchedule, corev1.TaintEffectNoExecute) })
+	case x < 28 && c.custom:
+		c.changeNode(n, func(n *node) { n.held = true })
+	case x < 45:
+		c.changeNode(n, func(n *node) { n.fault, n.taint, n.held = up, "", false })
+	case x < 48 || isSick: // a spot node ends, or an autoscaler removes a node
+		if c.nodes = replace(c.nodes, n, nil); len(c.nodes) < 5 {
+			c.join(n.wave, n.pool)
+		}
+	}
+}
+
+// runKubelets computes the visible state of nodes and pods from the hidden one. It also collects the pods of removed nodes.
+func (c *cluster) runKubelets() {
+	for _, n := range c.nodes {
+		if state := c.stateOf(n); state != n.state {
+			c.changeNode(n, func(n *node) { n.state, n.since = state, c.now })
+		}
+	}
+	for _, p := range c.pods {
+		if n := c.node(p.node); n != nil {
+			c.runPod(p, n)
+		} else if c.chance(50) {
+			c.pods = replace(c.pods, p, nil)
+		}
+	}
+}
+
+// endPods removes most terminating pods whose kubelet answers.
+func (c *cluster) endPods() {
+	for _, p := range filter(c.pods, func(p *pod) bool { return p.deleted != 0 }) {
+		if n := c.node(p.node); n != nil && n.state != unreachable && c.chance(60) {
+			c.pods = replace(c.pods, p, nil)
+		}
+	}
+}
+
+func (c *cluster) stateOf(n *node) int {
+	state := n.fault
+	for _, p := range c.podsOn(n.name) {
+		ran := p.runs
+		p.runs = ran || c.now >= c.registryDownUntil && n.fault == up
+		switch b := p.template.behavior; {
+		case !p.runs || n.slow && !ran:
+		case b == good || b == wrecksNode:
+			n.wrecked = b == wrecksNode
+		case b == hurtsNode:
+			state = max(state, notReady)
+		case b == killsKubelet:
+			state = unreachable
+		}
+	}
+	if n.wrecked {
+		return max(state, notReady)
+	}
+	return state
+}
+
+func (c *cluster) runPod(old *pod, n *node) {
+	p, b := *old, old.template.behavior
+	p.cannotPull = !p.runs && n.fault == up
+	p.ready = p.runs && c.now >= p.unreadyUntil && b != neverReady && (b != failsOnOldNodes || n.created > 0) &&
+		(n.state == up || c.staysReady && (n.state == notReady || old.ready && n.since == c.now))
+	if p.ready && b == crashes && c.chance(35) {
+		p.ready, p.restarts = false, p.restarts+1
+	}
+	if p.ready != old.ready {
+		p.since = c.now
+	}
+	if p != *old {
+		c.putPod(old, p)
+	}
+}

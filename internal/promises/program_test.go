@@ -1,0 +1,153 @@
+package promises_test
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/daemonplan/daemonplan/clusterapi"
+	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/steer"
+	"github.com/daemonplan/daemonplan/rollout"
+	"github.com/daemonplan/daemonplan/rollout/policy"
+)
+
+// program is a controller or a steering program. It syncs only after an event, after an error, or when the Driver asks for it.
+type program struct {
+	*cluster
+	user   *user
+	judge  *judge
+	driver *clusterapi.Driver // nil after a crash
+	mapper *clusterapi.EventMapper
+	due    int // the time of the next sync
+
+	cache       store
+	frozenUntil [4]int // the cache of each kind of object can be stale
+}
+
+func (p *program) policyOf(ds *appsv1.DaemonSet) (rollout.Policy, error) {
+	r := p.user.policies[ds.Annotations[policy.Annotation]]
+	result, err := r.render().Policy(ds)
+	if p.custom {
+		result = rollout.All(result, r.renderCustom())
+	}
+	return result, err
+}
+
+func (p *program) steerOptions() steer.Options {
+	return steer.Options{Plan: daemonset.Options{Policy: p.policyOf}, Program: "test", Record: !p.noRecord}
+}
+
+func (p *program) start() {
+	cfg := clusterapi.Config{
+		API: api{program: p}, Options: daemonset.Options{Owner: p.owner, Policy: p.policyOf}, Incremental: p.incremental,
+		NoPodEvents: true, Parallelism: 1, Now: func() time.Time { return at(p.now).Time },
+	}
+	if p.steers {
+		cfg.Options = p.steerOptions().PlanOptions()
+	}
+	p.driver = must(clusterapi.NewDriver(cfg))
+	p.mapper, p.cache, p.frozenUntil = p.driver.NewEventMapper(), store{}, [4]int{}
+}
+
+// watch updates the caches that are not frozen, and sends their events.
+func (p *program) watch() {
+	if p.now < calm && p.chance(4) {
+		p.frozenUntil[p.IntN(4)] = p.now + p.IntN(2*minute)
+	}
+	old, enqueued := p.cache, 0
+	isFresh := func(kind int) bool { return p.now >= p.frozenUntil[kind] || old.spec.object == nil }
+	if isFresh(0) && old.spec != p.spec {
+		p.cache.spec = p.spec
+		enqueued += len(p.mapper.DaemonSet(old.spec.object, p.spec.object))
+	}
+	if isFresh(1) {
+		p.cache.nodes = p.nodes
+		enqueued += sendEvents(old.nodes, p.nodes, func(n *node) *corev1.Node { return n.object }, p.mapper.Node)
+	}
+	if isFresh(2) {
+		p.cache.pods = p.pods
+		unseen := filter(p.judge.created, func(q *pod) bool { return !slices.Contains(old.pods, q) }) // such a pod can be gone already
+		object := func(p *pod) *corev1.Pod { return p.object }
+		enqueued += sendEvents(nil, unseen, object, p.mapper.Pod) + sendEvents(slices.Concat(old.pods, unseen), p.pods, object, p.mapper.Pod)
+		p.judge.created, p.judge.deleted = nil, nil
+	}
+	if isFresh(3) {
+		p.cache.revisions = p.revisions
+		enqueued += sendEvents(old.revisions, p.revisions, func(r *appsv1.ControllerRevision) *appsv1.ControllerRevision { return r }, p.mapper.Revision)
+	}
+	if enqueued > 0 {
+		p.due = p.now
+	}
+}
+
+// sendEvents sends the differences between two lists, and returns how often the DaemonSet was enqueued.
+func sendEvents[T any, O metav1.Object](from, to []*T, object func(*T) O, send func(prev, cur O) []types.NamespacedName) (enqueued int) {
+	var none O
+	added := filter(to, func(v *T) bool { return !slices.Contains(from, v) })
+	for _, prev := range filter(from, func(v *T) bool { return !slices.Contains(to, v) }) {
+		cur := none
+		if same := find(added, func(v *T) bool { return object(v).GetUID() == object(prev).GetUID() }); same != nil {
+			cur, added = object(same), replace(added, same, nil)
+		}
+		enqueued += len(send(object(prev), cur))
+	}
+	for _, cur := range added {
+		enqueued += len(send(none, object(cur)))
+	}
+	return enqueued
+}
+
+func (p *program) run(ctx context.Context) {
+	if p.driver == nil {
+		p.start()
+	}
+	if p.watch(); p.now < p.due {
+		return
+	}
+	result, err := p.driver.SyncWith(ctx, key, p.plan)
+	p.judge.endSync(err)
+	switch {
+	case err != nil:
+		p.check(errors.Is(err, errRefused) || apierrors.IsConflict(err), "a sync fails without a cause")
+		p.logf("error: %v", err)
+	case result.RequeueAfter > 0:
+		p.due = p.now + int(result.RequeueAfter.Seconds())
+	default:
+		p.due = never
+	}
+}
+
+func (p *program) plan(o *clusterapi.Observation) (daemonset.Plan, error) {
+	plan, err := p.driver.Plan(o)
+	if err != nil {
+		return plan, err
+	}
+	if p.steers {
+		decision := steer.Decide(p.cache.spec.object, plan, at(p.now).Time, p.steerOptions())
+		plan = decision.Plan
+		p.publish(o, decision.Conditions)
+	}
+	p.saw("a stale cache", !slices.Equal(p.cache.pods, p.pods) || !slices.Equal(p.cache.nodes, p.nodes))
+	p.user.status = status{Rollout: *plan.Rollout, of: p.cache.spec, number: plan.Revision.Number}
+	p.judge.beginSync(p.now, plan.Revision, plan.Rollout)
+	return plan, nil
+}
+
+func (p *program) publish(o *clusterapi.Observation, conditions []appsv1.DaemonSetCondition) {
+	if len(conditions) == 0 {
+		return
+	}
+	status := p.spec.object.Status
+	status.Conditions = append(filter(status.Conditions, func(old appsv1.DaemonSetCondition) bool {
+		return !slices.ContainsFunc(conditions, func(c appsv1.DaemonSetCondition) bool { return c.Type == old.Type })
+	}), conditions...)
+	o.ExpectUpdate(p.putStatus(status))
+}

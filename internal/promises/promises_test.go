@@ -1,0 +1,161 @@
+package promises_test
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"math/rand/v2"
+	"os"
+	"runtime/debug"
+	"slices"
+	"strconv"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/daemonplan/daemonplan/internal/gen"
+)
+
+// cases must all occur, or the test proves less than it seems to.
+var cases = []string{
+	"Complete", "AwaitingApproval", "CanaryIncomplete", "CanariesLost", "NoCanaryNodes", "NoEligibleNodes", "OutsideWindow",
+	"PartitionReached", "Paused", "TooManyFailed", "UnreadableRecord", "SpecNotObserved",
+	"steering", "steering without a record", "a custom owner", "a custom policy", "an incremental Driver", "a Driver that loads everything",
+	"a crash", "a stale cache", "a refused record", "a lost record", "a terminating pod", "a pod of a removed node",
+	"a surge pod", "a stable pod", "an added node", "an excluded pod in its turn", "a start with perGroup",
+	"a briefly unready pod", "a tainted node in the budget", "a ready pod that crashes", "a removed failed node", "a node is left out",
+	"a later stage passes", "changed stages", "a used approval", "a replaced canary", "a broken pod first", "a repair of a node",
+	"a rollback", "a return to the previous revision", "a repair on the way back", "a repair outside the window",
+}
+
+const quickSeeds = 600
+
+func TestPromises(t *testing.T) {
+	defer debug.SetGCPercent(debug.SetGCPercent(800))
+	first, seeds := number(t, "DAEMONPLAN_FIRST_SEED", 0), number(t, "DAEMONPLAN_SEEDS", gen.Seeds(quickSeeds, 6000))
+	runs, failures := map[string]int{}, map[string][]int{}
+	for seed := first; seed < first+seeds; seed++ {
+		r := &report{seen: map[string]bool{}}
+		if seeds == 1 {
+			r.log = t.Logf
+		}
+		if run(t.Context(), seed, r); r.failure != "" {
+			failures[r.failure] = append(failures[r.failure], seed)
+		}
+		for name := range r.seen {
+			runs[name]++
+		}
+	}
+	for _, failure := range slices.Sorted(maps.Keys(failures)) {
+		list := failures[failure]
+		t.Errorf("%s (%d of %d seeds, such as %v)", failure, len(list), seeds, list[:min(len(list), 8)])
+	}
+	if seeds >= quickSeeds {
+		t.Logf("runs with each case, of %d: %v", seeds, runs)
+		require.Empty(t, filter(cases, func(name string) bool { return runs[name] == 0 }), "these cases never occurred")
+	}
+}
+
+func number(t *testing.T, variable string, fallback int) int {
+	t.Helper()
+	n, err := strconv.ParseUint(cmp.Or(os.Getenv(variable), strconv.Itoa(fallback)), 10, 30)
+	require.NoError(t, err, variable)
+	return int(n)
+}
+
+// report is the result of one run.
+type report struct {
+	failure string // the first one; it begins with the number of the promise
+	seen    map[string]bool
+	log     func(string, ...any) // can be nil
+}
+
+func (r *report) check(holds bool, failure string) {
+	if !holds && r.failure == "" {
+		r.logf("FAILURE %s", failure)
+		r.failure = failure
+	}
+}
+
+// saw notes a case if it has happened, and returns whether it has.
+func (r *report) saw(name string, happened bool) bool {
+	if happened {
+		r.seen[name] = true
+	}
+	return happened
+}
+
+func (r *report) logf(format string, args ...any) {
+	if r.log != nil && r.failure == "" {
+		r.log(format, args...)
+	}
+}
+
+func run(ctx context.Context, seed int, r *report) {
+	d := dice{rand.New(rand.NewPCG(uint64(seed), 1))}
+	c := &cluster{dice: d, setup: d.anySetup(), report: r, now: longAgo, registryDownUntil: longAgo, byHash: map[string]*template{}}
+	u := &user{cluster: c, policies: map[string]*rules{}}
+	p := &program{cluster: c, user: u}
+	p.judge = &judge{setup: c.setup, report: r, cache: &p.cache, byHash: c.byHash}
+	r.noteSetup(c.setup)
+	u.install()
+	if c.now = 1; c.chance(70) { // otherwise the program starts without any record
+		p.run(ctx)
+	}
+	u.releaseAny()
+	for tick := minute; tick < never && r.failure == ""; tick += minute {
+		if c.now = tick; tick < calm {
+			c.disturb()
+			u.meddle()
+		} else {
+			u.settle()
+		}
+		c.runKubelets()
+		for range 2 {
+			c.now++
+			if c.endPods(); c.steers && c.chance(90) {
+				c.runStockController()
+			}
+			p.run(ctx)
+		}
+		hurt := func(n *node) bool { return n.state != up && n.fault == up }
+		if tick > calm+2*minute && u.phase() == "Complete" && c.spec.template.isGood() && count(c.nodes, hurt) == 0 {
+			return
+		}
+if c.noRecord && tick > 2*calm { // promise 8 needs the record
+return
+}
+	}
+	r.check(false, "8: the update does not end, in the phase "+u.phase())
+}
+
+func (r *report) noteSetup(s *setup) {
+	r.logf("setup %+v", *s)
+	r.saw("steering", s.steers && !s.noRecord)
+	r.saw("steering without a record", s.noRecord)
+	r.saw("a custom owner", !s.owner.Empty())
+	r.saw("a custom policy", s.custom)
+	r.saw("an incremental Driver", s.incremental)
+	r.saw("a Driver that loads everything", !s.incremental)
+}
+
+// install creates a cluster that has run a good template for a long time. Some pods are broken, and some nodes are down.
+func (u *user) install() {
+	u.spec.object = u.renderDaemonSet()
+	u.edit(func(s *spec) {
+		s.template, s.rules = u.newTemplate(good, pick(u.dice, "", "a")), u.register(u.anyRules())
+	})
+	for range 5 + u.IntN(4) {
+		u.joinAny()
+	}
+	u.runStockController()
+	for _, p := range u.pods {
+		if p.runs = true; u.chance(8) {
+			p.unreadyUntil = never
+		} else if u.chance(5) {
+			u.node(p.node).fault = pick(u.dice, notReady, unreachable)
+		}
+	}
+	u.now++
+	u.runKubelets()
+}

@@ -1,0 +1,172 @@
+package promises_test
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
+
+	"github.com/daemonplan/daemonplan/daemonset"
+)
+
+// user changes the DaemonSet, and knows only what the status says.
+type user struct {
+	*cluster
+	policies map[string]*rules
+	before   *template // the target of an undo
+	status   status
+	stuck    int // for how many calm ticks too many pods have failed
+}
+
+// status is the last account that the program gave.
+type status struct {
+	daemonset.Rollout
+	of     spec
+	number int64
+}
+
+// phase is empty until the program has seen the last change of the user.
+func (u *user) phase() string {
+	of := u.status.of
+	if of.object == nil || of.object.Generation != u.spec.object.Generation || of.rules != u.spec.rules {
+		return ""
+	}
+	return string(u.status.Phase)
+}
+
+func (u *user) newTemplate(b behavior, pool string) *template {
+	t := &template{id: len(u.templates), behavior: b, tolerates: u.tolerates}
+	if u.selectors {
+		t.pool = pool
+	}
+	u.templates = append(u.templates, t)
+	return t
+}
+
+func (u *user) apply(t *template) {
+	if t != u.spec.template {
+		u.before, u.stuck = u.spec.template, 0
+		u.edit(func(s *spec) { s.template = t })
+	}
+}
+
+func (u *user) releaseAny() {
+	b := pick(u.dice, good, good, good, good, good, good, neverReady, failsOnOldNodes, crashes, hurtsNode, wrecksNode, killsKubelet)
+	u.apply(u.newTemplate(b, pick(u.dice, "", "", "a", "a", "b", "typo")))
+}
+
+func (u *user) register(r rules) *rules {
+	r.name = strconv.Itoa(len(u.policies))
+	u.policies[r.name] = &r
+	u.logf("policy %+v", r)
+	return &r
+}
+
+func (u *user) editRules(change func(*rules)) {
+	r := *u.spec.rules
+	change(&r)
+	u.edit(func(s *spec) { s.rules = u.register(r) })
+}
+
+// meddle makes at most one change for which the status did not ask.
+func (u *user) meddle() {
+	switch x := u.IntN(200); {
+	case x < 4:
+		u.releaseAny()
+	case x < 14:
+		u.apply(u.before)
+	case x < 17:
+		u.editRules(u.chooseStages)
+	case x < 20:
+		u.edit(func(s *spec) { s.paused = true })
+	case x < 22:
+		u.edit(func(s *spec) { s.approval, s.approvedFor = "", 0 })
+	case x < 24:
+		u.setRecord(u.currentRevision(), pick(u.dice, "", pick(u.dice, unreadableRecords...)))
+	case x < 100 && slices.Contains([]string{"AwaitingApproval", "Paused", "UnreadableRecord"}, u.phase()):
+		u.followStatus()
+	}
+}
+
+var unreadableRecords = []string{"{", `{"version":99}`}
+
+func isUnreadable(r *appsv1.ControllerRevision) bool {
+	return r != nil && slices.Contains(unreadableRecords, r.Annotations[daemonset.RecordAnnotation])
+}
+
+func hasRecord(r *appsv1.ControllerRevision) bool {
+	return r != nil && r.Annotations[daemonset.RecordAnnotation] != ""
+}
+
+// setRecord replaces a record. An empty text removes it.
+func (u *user) setRecord(r *appsv1.ControllerRevision, text string) {
+	if !hasRecord(r) {
+		return
+	}
+	r = r.DeepCopy()
+	if r.Annotations[daemonset.RecordAnnotation] = text; text == "" {
+		delete(r.Annotations, daemonset.RecordAnnotation)
+	}
+	u.logf("the user sets the record of %s to %q", r.Name, text)
+	u.putRevision(r)
+}
+
+func (t *template) isGood() bool { return t != nil && t.behavior == good && t.pool != "typo" }
+
+// settle provides what promise 8 needs: a good revision, working nodes, and a user who does what the status asks for.
+func (u *user) settle() {
+	switch stable := u.byHash[u.status.Stable]; {
+	case u.spec.template.isGood():
+		u.followStatus()
+	case stable.isGood() && u.chance(60):
+		u.apply(stable)
+	default:
+		u.apply(u.newTemplate(good, ""))
+	}
+	u.edit(func(s *spec) { s.paused = false })
+	for _, n := range u.nodes {
+		u.repair(n)
+	}
+	works := func(n *node) bool { return n.fault == up && u.spec.template.mayStayOn(n) }
+	if count(u.nodes, works) == 0 || u.growing && u.now/minute%4 == 0 {
+		u.join("2", cmp.Or(u.spec.template.pool, "a"))
+	}
+}
+
+func (u *user) followStatus() {
+	switch u.phase() {
+	case "AwaitingApproval":
+		u.edit(func(s *spec) { s.approval, s.approvedFor = u.status.Approval, u.status.number })
+	case "Paused":
+		u.edit(func(s *spec) { s.paused = false })
+	case "PartitionReached":
+		u.editRules(func(r *rules) { r.partition = "" })
+	case "NoCanaryNodes":
+		u.join(cmp.Or(u.spec.rules.stages[0].wave, "1"), cmp.Or(u.spec.template.pool, "a"))
+	case "UnreadableRecord":
+		u.setRecord(find(u.revisions, func(r *appsv1.ControllerRevision) bool { return strings.Contains(u.status.Message, r.Name+" ") }), "")
+	case "CanariesLost", "TooManyFailed":
+		if u.stuck++; u.stuck > 4 && strings.Contains(u.status.Message, "To try again") {
+			u.apply(u.newTemplate(good, u.spec.template.pool))
+		}
+	}
+}
+
+// repair does what no update can do. With skipDownNodes, a faulty node stays down unless the status names it.
+func (u *user) repair(n *node) {
+	named, pods := slices.Contains(u.status.NeedHelp, n.name), u.podsOn(n.name)
+	if named || !u.spec.rules.skipDown {
+		n.fault = up
+	}
+	if len(pods) == 0 && !u.spec.template.mayStartOn(n) {
+		n.wrecked = false
+	}
+	for _, p := range pods {
+		if p.template.behavior == killsKubelet && n.state == unreachable || named && p.unreadyUntil == never {
+			u.pods = replace(u.pods, p, nil)
+		}
+	}
+	u.changeNode(n, func(n *node) { n.taint, n.held = "", false })
+}
