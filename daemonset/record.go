@@ -99,12 +99,17 @@ func (c *cluster) firstRecord() rollout.Record {
 	if !c.records.running {
 		r = rollout.Record{Version: rollout.RecordVersion, Stable: c.findStable(), Previous: r.Previous, StaleApproval: c.records.returned, KeepStable: r.KeepStable}
 		r.Opened = c.findStart(&r)
-		if !c.options.NoRecord {
+		if c.canRecord() { // otherwise each plan would begin the attempt again, and excuse the nodes that are down
 			r.Started = r.Opened
 		}
 	}
 	r.Attempt = c.revision.Number
 	return r
+}
+
+// canRecord reports whether plans can store the record. They cannot if the current revision has another owner.
+func (c *cluster) canRecord() bool {
+	return !c.options.NoRecord && (c.history.kept != nil || c.history.create != nil)
 }
 
 // findStart returns when a new attempt began. The creation of the revision shows this, unless the template has returned.
@@ -181,14 +186,11 @@ func (c *cluster) oldestPod() *pod {
 
 // planRecord writes the record if it has changed. If the plan writes the current revision anyway, that write contains it.
 func (c *cluster) planRecord(plan *Plan, record *rollout.Record) {
-	if c.options.NoRecord || c.problem() != "" || record.Equal(&c.records.newest) {
+	if !c.canRecord() || c.problem() != "" || record.Equal(&c.records.newest) {
 		return
 	}
 	i := slices.IndexFunc(plan.Revisions, func(r RevisionChange) bool { return r.Revision.Name == c.revision.Name })
 	if i < 0 {
-		if c.history.kept == nil { // the revision has another owner
-			return
-		}
 		i = 0
 		plan.Revisions = slices.Insert(plan.Revisions, i, RevisionChange{
 			Op: UpdateRevision, Revision: c.ds.updated(c.history.kept), Reasons: []Reason{RecordChanged},

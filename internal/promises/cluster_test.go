@@ -42,8 +42,8 @@ type machine struct {
 
 type pod struct {
 	name, node, hash         string
-generation string // of the template; can be empty
-	template *template
+	generation               string // of the template; can be empty
+	template                 *template
 	created, since, restarts int
 	deleted                  int // zero unless the pod terminates
 	ready, cannotPull        bool
@@ -151,8 +151,8 @@ func (c *cluster) putPod(old *pod, p pod) *pod {
 
 func (c *cluster) addPod(name, node, hash, generation string) *pod {
 	return c.putPod(nil, pod{
-name: name, node: node, hash: hash, generation: generation, template: c.byHash[hash], created: c.now, since: c.now, process: &process{},
-})
+		name: name, node: node, hash: hash, generation: generation, template: c.byHash[hash], created: c.now, since: c.now, process: &process{},
+	})
 }
 
 func (c *cluster) terminate(old *pod) {

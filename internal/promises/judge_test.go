@@ -141,7 +141,7 @@ func (j *judge) checkStable() {
 			j.stable = ""
 		}
 		j.stable, j.previous = hash, j.stable
-		j.previousUnknown = j.previousUnknown && (j.saved.revision != j.revision || j.wayBack || !j.saved.previousUnknown)
+		j.previousUnknown = j.previousUnknown && slices.Contains(j.onceStable, hash)
 	}
 	j.check(j.stable == hash || !j.says("Complete") || 2*done <= len(j.sites), "6: a complete revision is not stable")
 	j.wayBack = hash == j.stable || hash == j.previous

@@ -100,9 +100,9 @@ func (j *judge) checkTurn(s *site) {
 	}
 	j.victims = with(filter(j.victims, func(name string) bool { // a node with a stable pod again is unharmed
 		o := j.site(name)
-if j.desired() > 0 && j.kept().mayStayOn(o.node) && !j.current.mayStayOn(o.node) { // it was a member while no node was eligible
-return name == s.name
-}
+		if j.desired() > 0 && j.kept().mayStayOn(o.node) && !j.current.mayStayOn(o.node) { // it was a member while no node was eligible
+			return name == s.name
+		}
 		return (o.started || o.updated != nil || o.outdated == nil) && !j.downBefore(o)
 	}), s.name)
 	present := count(j.victims, func(name string) bool { n := j.site(name).node; return j.current.mayStayOn(n) || j.kept().mayStayOn(n) })

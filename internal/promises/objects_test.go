@@ -19,8 +19,8 @@ import (
 )
 
 const (
-hashLabel = appsv1.ControllerRevisionHashLabelKey
-generationLabel = "pod-template-generation"
+	hashLabel       = appsv1.ControllerRevisionHashLabelKey
+	generationLabel = "pod-template-generation"
 )
 
 var (
@@ -124,9 +124,9 @@ func (c *cluster) renderSpec(old spec) *appsv1.DaemonSet {
 	if s.template != old.template {
 		ds.Generation, ds.Spec.Template = ds.Generation+1, s.template.render()
 	}
-if c.owner.Empty() {
-ds.Annotations[appsv1.DeprecatedTemplateGeneration] = strconv.FormatInt(ds.Generation, 10)
-}
+	if c.owner.Empty() {
+		ds.Annotations[appsv1.DeprecatedTemplateGeneration] = strconv.FormatInt(ds.Generation, 10)
+	}
 	return &ds
 }
 

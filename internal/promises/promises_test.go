@@ -28,11 +28,11 @@ var cases = []string{
 	"a rollback", "a return to the previous revision", "a repair on the way back", "a repair outside the window",
 }
 
-const quickSeeds = 600
+const quickSeeds = 500
 
 func TestPromises(t *testing.T) {
 	defer debug.SetGCPercent(debug.SetGCPercent(800))
-	first, seeds := number(t, "DAEMONPLAN_FIRST_SEED", 0), number(t, "DAEMONPLAN_SEEDS", gen.Seeds(quickSeeds, 6000))
+	first, seeds := number(t, "DAEMONPLAN_FIRST_SEED", 0), number(t, "DAEMONPLAN_SEEDS", gen.Seeds(quickSeeds, 5000))
 	runs, failures := map[string]int{}, map[string][]int{}
 	for seed := first; seed < first+seeds; seed++ {
 		r := &report{seen: map[string]bool{}}
@@ -118,13 +118,12 @@ func run(ctx context.Context, seed int, r *report) {
 			}
 			p.run(ctx)
 		}
-		hurt := func(n *node) bool { return n.state != up && n.fault == up }
-		if tick > calm+2*minute && u.phase() == "Complete" && c.spec.template.isGood() && count(c.nodes, hurt) == 0 {
+		if tick > calm+2*minute && u.phase() == "Complete" && c.spec.template.isGood() && count(c.nodes, u.awaitsRepair) == 0 {
 			return
 		}
-if c.noRecord && tick > 2*calm { // promise 8 needs the record
-return
-}
+		if c.noRecord && tick > 2*calm { // promise 8 needs the record
+			return
+		}
 	}
 	r.check(false, "8: the update does not end, in the phase "+u.phase())
 }

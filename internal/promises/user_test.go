@@ -154,6 +154,11 @@ func (u *user) followStatus() {
 	}
 }
 
+// awaitsRepair reports whether a pod keeps the node down. The update need not suspect a stable pod.
+func (u *user) awaitsRepair(n *node) bool {
+	return n.state != up && n.fault == up && count(u.podsOn(n.name), func(p *pod) bool { return p.hash == u.status.Stable }) == 0
+}
+
 // repair does what no update can do. With skipDownNodes, a faulty node stays down unless the status names it.
 func (u *user) repair(n *node) {
 	named, pods := slices.Contains(u.status.NeedHelp, n.name), u.podsOn(n.name)
