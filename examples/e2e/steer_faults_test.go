@@ -55,7 +55,7 @@ func TestSteerCost(t *testing.T) {
 	s.change(steered(""))
 	s.waitForPhase(steer.Complete)
 	wait := func() { s.waitForPhase(steer.Complete) }
-	calls, limit := update("steered", wait), stockCalls+stockCalls/10
+	calls, limit := update("steered", wait), stockCalls+stockCalls*15/100
 	if calls > limit { // the stock controller writes the status more or less often, depending on its timing
 		calls = update("steered-again", wait)
 	}

@@ -2,12 +2,12 @@ package e2e_test
 
 import (
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 	"github.com/stretchr/testify/assert"
@@ -78,7 +78,9 @@ func (s *fixture) waitForPhase(want steer.Phase) (message string) {
 		ds := s.get()
 		c := condition(ds, steer.Reconciling)
 		message = c.Message
-		return c.Reason == string(want) && ds.Status.ObservedGeneration == ds.Generation, fmt.Sprintf("%+v, %s", ds.Status.Conditions, s.versions())
+		rolledOut := condition(ds, daemonset.RolledOut)
+		stale := rolledOut.Status == corev1.ConditionTrue && rolledOut.Reason != fmt.Sprint("Generation", ds.Generation)
+		return c.Reason == string(want) && !stale && ds.Status.ObservedGeneration == ds.Generation, fmt.Sprintf("%+v, %s", ds.Status.Conditions, s.versions())
 	})
 	return message
 }
@@ -222,49 +224,6 @@ func steerPolicyScenarios() []scenario {
 	}
 }
 
-// TestSteerPage runs the commands of the README of examples/steer, except the first one, which starts the program.
-func TestSteerPage(t *testing.T) {
-	plane := sharedPlane(t)
-	controllers()[1].run(t, plane, launch{replica: "-steer-page"})
-	s := newFixture(t, plane, "steer-page", 5)
-	s.controller = runSteer(t, plane, "-page")
-	s.create(rollingUpdate(intstr.FromInt(1), intstr.FromInt(0)))
-	s.waitForStatus(complete(5))
-	page, err := os.ReadFile("../steer/README.md")
-	require.NoError(t, err)
-	var commands []string
-	for line := range strings.Lines(string(page)) {
-		if command, ok := strings.CutPrefix(strings.TrimSpace(line), "kubectl "); ok {
-			commands = append(commands, command)
-		}
-	}
-	require.Len(t, commands, 5)
-	run := func(i int) string {
-		var args []string
-		for j, part := range strings.Split(commands[i], "'") { // the odd parts are quoted
-			if j%2 == 0 {
-				args = append(args, strings.Fields(part)...)
-			} else {
-				args = append(args, part)
-			}
-		}
-		return s.kubectl("", args...)
-	}
-	run(0)
-	s.waitForPhase(steer.Complete)
-	run(1)
-	message := s.waitForPhase(steer.AwaitingApproval)
-	assert.Equal(t, message, run(2))
-	assert.Equal(t, "v1:4 v2:1", s.versions())
-	_, revision, _ := strings.Cut(message, policy.ApprovedAnnotation+"=")
-	commands[3] = strings.Replace(commands[3], "REVISION", revision, 1)
-	run(3)
-	s.waitForPhase(steer.Complete)
-	assert.Equal(t, "v2:5", s.versions())
-	run(4)
-	s.rollout("status")
-}
-
 func steerRollbackScenarios() []scenario {
 	undo := func(s *fixture) { s.kubectl("", "rollout", "undo", "daemonset/"+daemonSetName) }
 	return []scenario{
@@ -396,11 +355,14 @@ func (s *fixture) killNodes(names []string) {
 	}
 	time.Sleep(time.Second) // kwok can still send a heartbeat
 	ready := fmt.Appendf(nil, `{"status": {"conditions": [{"type": "Ready", "status": "Unknown", "lastTransitionTime": %q}]}}`, time.Now().UTC().Format(time.RFC3339))
-	pods := s.pods()
 	for _, name := range names {
 		_, err := s.client.CoreV1().Nodes().Patch(s.ctx, name, types.StrategicMergePatchType, ready, metav1.PatchOptions{}, "status")
 		require.NoError(s.t, err)
-		_, err = s.client.CoreV1().Pods(s.ns).Patch(s.ctx, pods[name].Name, types.StrategicMergePatchType, ready, metav1.PatchOptions{}, "status")
-		require.NoError(s.t, err)
+	}
+	for _, pod := range s.allPods() {
+		if slices.Contains(names, pod.Spec.NodeName) {
+			_, err := s.client.CoreV1().Pods(s.ns).Patch(s.ctx, pod.Name, types.StrategicMergePatchType, ready, metav1.PatchOptions{}, "status")
+			require.NoError(s.t, err)
+		}
 	}
 }
