@@ -78,6 +78,7 @@ func (s *contractServer) harness(t *testing.T, stores func() map[string]cache.St
 		Events:      s.events,
 		Sync:        func(t *testing.T) { t.Helper(); s.sync(t, stores) },
 		StallServer: s.stall,
+		Policies:    true,
 		Unsupported: []contract.Capability{contract.PauseCache},
 	}
 	if stores != nil {

@@ -63,7 +63,7 @@ func TestSteerOldRole(t *testing.T) {
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, grant(plane)) })
 	controllers()[1].run(t, plane, launch{replica: "-old-role"})
-	process := runSteer(t, plane, "-old-role")
+	process := runSteer(t, plane, "-old-role", withoutLease)
 	for _, sc := range []policyScenario{
 		{"canary-crashes-node", 10, canaryCrashesNode},
 		{"approved", 4, func(s policyFixture) {

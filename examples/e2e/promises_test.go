@@ -23,7 +23,7 @@ func TestPromises(t *testing.T) {
 	})
 	t.Run("steer", func(t *testing.T) {
 		controllers()[1].run(t, plane, launch{replica: "-promises"})
-		process := runSteer(t, plane, "-promises")
+		process := runSteer(t, plane, "-promises", withoutLease)
 		runPromises(t, process, appsv1.OnDeleteDaemonSetStrategyType, slices.Concat(steerOnlyScenarios(), both))
 	})
 }

@@ -27,7 +27,7 @@ import (
 func TestSteer(t *testing.T) {
 	plane := sharedPlane(t)
 	controllers()[1].run(t, plane, launch{replica: "-steered"})
-	process := runSteer(t, plane, "")
+	process := runSteer(t, plane, "", withoutLease)
 	for _, sc := range slices.Concat(steerPolicyScenarios(), steerRollbackScenarios(), steerNodeScenarios()) {
 		t.Run(sc.name, func(t *testing.T) {
 			t.Parallel()
@@ -38,6 +38,9 @@ func TestSteer(t *testing.T) {
 		})
 	}
 }
+
+// withoutLease is for parallel scenarios. On a busy machine, they can make the program lose its short lease.
+const withoutLease = "--leader-elect=false"
 
 func steerUser() controlplane.User {
 	return controlplane.ServiceAccount("kube-system", "daemonplan-steer")
@@ -237,7 +240,7 @@ func steerRollbackScenarios() []scenario {
 				s.waitUntilIdle()
 				assert.Equal(s.t, "v1:19 v2:1", s.versions())
 				s.kstatus()
-				assert.Contains(s.t, s.results.String(), "kstatus Failed: Too many updated pods fail.")
+				assert.Regexp(s.t, "kstatus Failed: .*NAMESPACE-0.* Too many updated pods fail", s.results.String())
 				s.follow(message)
 				s.waitForPhase(steer.Complete)
 				assert.Equal(s.t, 19, countSamePods(before, s.uids()))
@@ -321,7 +324,7 @@ func steerNodeScenarios() []scenario {
 				s.change(image("v2"))
 				s.waitForVersions("v1:4 v2:16")
 				message := s.waitForPhase(steer.Complete)
-				assert.Contains(s.t, message, "keep their outdated pod: 4.")
+				assert.Contains(s.t, message, "left out: "+strings.Join(slices.Sorted(slices.Values(dead)), ", ")+".")
 				for _, name := range dead {
 					s.changeNode(name, func(node *corev1.Node) { delete(node.Labels, controlplane.Dead) })
 				}
