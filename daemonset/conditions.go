@@ -22,12 +22,13 @@ const (
 )
 
 // Report returns the conditions that show the rollout, or nil if the DaemonSet has them already. Callers merge them by type.
-// If the phase or its message has changed, Report also returns an event.
+// If the phase or its message has changed, Report also returns an event. Do not call it for a plan with a Reason, whose
+// rollout is unknown.
 //
 // After the end of an update, a new node or a pod that restarts does not change the conditions, unless the node needs help.
 // If the rollout is nil, the conditions of an earlier policy become false. A controller leaves them to a program that steers.
 func (r *Rollout) Report(ds *appsv1.DaemonSet, now time.Time) ([]appsv1.DaemonSetCondition, []Event) {
-	if (r == nil || !r.Steered) && condition.IsTrue(ds, condition.Steered) { // two programs would overwrite each other for ever
+	if (r == nil || !r.Steered) && steeringReports(ds) { // two programs would overwrite each other for ever
 		return nil, nil
 	}
 	if r == nil {
@@ -49,6 +50,12 @@ func (r *Rollout) Report(ds *appsv1.DaemonSet, now time.Time) ([]appsv1.DaemonSe
 		event.Type = corev1.EventTypeWarning
 	}
 	return conditions, []Event{event}
+}
+
+// steeringReports reports whether a program that steers writes the conditions. A deleted program leaves its condition true.
+func steeringReports(ds *appsv1.DaemonSet) bool {
+	onDelete := ds.Spec.UpdateStrategy.Type == appsv1.OnDeleteDaemonSetStrategyType
+	return condition.IsTrue(ds, condition.Steered) && (onDelete || condition.Of(ds, Stalled).Reason == "NotOnDelete")
 }
 
 func (r *Rollout) onlyStartsPods() bool {

@@ -2,6 +2,7 @@ package daemonset
 
 import (
 	"fmt"
+	"strconv"
 	"strings"
 
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
@@ -21,7 +22,11 @@ func (c *cluster) message(r *Rollout) (text string, stalled bool) {
 	}
 	switch {
 	case len(r.NeedHelp) > 0:
-		text = "These nodes are down or lack a working pod: " + someNames(r.NeedHelp) + ". Repair them, or delete their pods to retry. " + text
+		remedy := "Repair them, or delete their pods to retry. "
+		if c.keepsStable() && stalled { // the new pods would have the stable template
+			remedy = ""
+		}
+		text = "These nodes are down or lack a working pod: " + someNames(r.NeedHelp) + ". " + remedy + text
 	case len(r.LeftOut) > 0 && r.Incomplete == 0 && !stalled:
 		text += " Nodes that are left out: " + someNames(r.LeftOut) + "."
 	}
@@ -48,6 +53,9 @@ func (c *cluster) stalledMessage(r *Rollout) string {
 	case Reason(rollout.TooManyFailed):
 		return c.failedMessage(r)
 	case Reason(rollout.NoCanaryNodes):
+		if stages := c.attempt.Rules.Stages; len(stages) > 0 && !stages[0].Canary {
+			return "No eligible node has the labels of the first wave. Label a node, or correct the rollout policy."
+		}
 		return "No eligible node has the labels of the canary. Label a node, or correct the rollout policy."
 	case Reason(rollout.CanariesLost):
 		return "Too many canary nodes were removed, and the new template can be the cause. " + c.restart() + " To go back, " + c.undo()
@@ -81,7 +89,7 @@ func (c *cluster) progressMessage(r *Rollout) string {
 	case PartitionReached:
 		return "The rollout policy keeps the other outdated pods. To continue, lower its partition."
 	case Reason(rollout.Paused):
-		if _, ok := c.ds.obj.Annotations[policy.PausedAnnotation]; ok {
+		if paused, _ := strconv.ParseBool(c.ds.obj.Annotations[policy.PausedAnnotation]); paused {
 			return fmt.Sprintf("The update is paused. To continue, run: kubectl annotate %s %s-", c.target(), policy.PausedAnnotation)
 		}
 		return "The rollout policy pauses the update. To continue, remove the field paused, and keep the policy."

@@ -71,9 +71,9 @@ func (n *node) isUnsuitable() bool {
 func (n *node) stableRole() rollout.StableRole {
 	switch {
 	case n.stable.ShouldRun() && !n.decision.ShouldRun():
-		return rollout.Removed
+		return rollout.OnlyStable
 	case n.stable != placement.Undecided && n.decision.ShouldRun() && !n.stable.ShouldSchedule():
-		return rollout.Added
+		return rollout.OnlyCurrent
 	}
 	return rollout.Unchanged
 }

@@ -6,12 +6,13 @@ import "time"
 type timer struct {
 	change  time.Time // for Plan.NextChange
 	recheck time.Time // for Rollout.Recheck
+	broken  time.Time // recheck, if an outdated pod becomes broken then; this changes pods only if the update can run
 }
 
 func (t timer) first() time.Time { return earlier(t.change, t.recheck) }
 
 func (t timer) and(o timer) timer {
-	return timer{earlier(t.change, o.change), earlier(t.recheck, o.recheck)}
+	return timer{earlier(t.change, o.change), earlier(t.recheck, o.recheck), earlier(t.broken, o.broken)}
 }
 
 // timers contains the nodes with a timer, so that a plan need not visit the others.
@@ -24,7 +25,8 @@ type timers struct {
 func (t *timers) set(n *node, to timer) {
 	old := n.timer
 	moves := func(from, to, next time.Time) bool { return !from.IsZero() && from.Equal(next) && !from.Equal(to) }
-	t.stale = t.stale || moves(old.change, to.change, t.next.change) || moves(old.recheck, to.recheck, t.next.recheck)
+	t.stale = t.stale || moves(old.change, to.change, t.next.change) || moves(old.recheck, to.recheck, t.next.recheck) ||
+		moves(old.broken, to.broken, t.next.broken)
 	n.timer, t.next = to, t.next.and(to)
 	switch had, has := !old.first().IsZero(), !to.first().IsZero(); {
 	case has && !had:
@@ -56,7 +58,9 @@ func (e *evaluator) timerOf(n *node) timer {
 	switch {
 	case !e.updating:
 		t = timer{recheck: t.first()}
-	case e.attempt.Rules.MaxFailed != nil || e.attempt.Rules.LimitDamage && n.hasOutdatedPod(): // the recheck can change pods
+	case e.attempt.Rules.LimitDamage && n.hasOutdatedPod():
+		t.broken = t.recheck
+	case e.attempt.Rules.MaxFailed != nil: // the recheck can stop or continue the update
 		t = timer{change: t.first()}
 	}
 	if n.outcome.wait != nil {

@@ -20,7 +20,7 @@ const (
 type Account struct {
 	Phase   Phase  `json:"phase"`
 	Reason  Reason `json:"reason,omitempty"`  // why the next outdated nodes wait; empty if none waits for other nodes or the pace
-	WayBack bool   `json:"wayBack,omitempty"` // see Attempt.IsWayBack
+	WayBack bool   `json:"wayBack,omitempty"` // see Attempt.IsWayBack; also true once an update has made its revision stable
 	Stage   int    `json:"stage,omitempty"`   // the open stage, from 1; zero if none is open
 	Stages  int    `json:"stages,omitempty"`  // the number of stages
 

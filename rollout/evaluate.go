@@ -73,7 +73,7 @@ func (in *Input) evaluate(n *Node) NodeUpdate {
 	switch {
 	case in.EmulatedVersion == Kubernetes112:
 		return evaluatePods(n)
-	case in.Budget.MaxSurge > 0 && n.Role != Removed:
+	case in.Budget.MaxSurge > 0 && n.Role != OnlyStable:
 		return in.evaluateSurge(n)
 	}
 	u := evaluateReplacement(n)

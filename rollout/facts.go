@@ -66,7 +66,7 @@ func (s *nodeState) facts() facts {
 
 // isCounted includes nodes that are down without a pod, unless they are still joining the cluster.
 func (s *nodeState) isCounted() bool {
-	if s.Object == nil || s.Role == Removed {
+	if s.Object == nil || s.Role == OnlyStable {
 		return false
 	}
 	return s.Eligible || len(s.Pods) > 0 || s.outage != nil && !s.Object.CreationTimestamp.After(s.attempt.Record.Opened)
@@ -103,15 +103,15 @@ func (s *nodeState) addMemberFacts(f *facts, stage *Stage) {
 	joinedUpdated := stage.Selector != nil && f.has(isNew) && s.outdated == nil
 	f.set(isMember, true)
 	f.set(isUnstarted, !s.reached)
-	f.set(runsNewTemplate, s.Role != Removed)
+	f.set(runsNewTemplate, s.Role != OnlyStable)
 	f.set(isBaked, baked)
-	f.set(isAwaited, !baked && !joinedUpdated && !s.isRemoved())
+	f.set(isAwaited, !baked && !joinedUpdated && !s.isVacated())
 	f.set(isBaking, f.has(isAwaited) && f.has(isUpdated) && !s.terms.Until.IsZero())
 }
 
 func (s *nodeState) addChoiceFacts(f *facts) {
 	// A node that only loses its pod is no test of the new template.
-	needed := s.takesPart() && (s.Role != Removed || s.desired == 0)
+	needed := s.takesPart() && (s.Role != OnlyStable || s.desired == 0)
 	fit := needed && (s.reached || s.canStart())
 	f.set(isChosen, s.chosen)
 	f.set(isNeeded, needed)

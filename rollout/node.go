@@ -37,9 +37,9 @@ type StableRole uint8
 
 // The values of StableRole.
 const (
-	Unchanged StableRole = iota // both templates select the node, or none
-	Added                       // only the current template selects the node
-	Removed                     // only the stable template selects the node
+	Unchanged   StableRole = iota // both templates select the node, or none
+	OnlyCurrent                   // only the current template selects the node
+	OnlyStable                    // only the stable template selects the node
 )
 
 // Pod is a pod of the DaemonSet.

@@ -57,8 +57,7 @@ func (s *nodeState) hasTurn() bool {
 	if a.openStage() == nil || slices.ContainsFunc(a.Rules.Stages[:a.Record.Passed+1], s.belongsTo) {
 		return true
 	}
-	// The stable template did not work on these nodes.
-	return s.Missing && (inSet(a.Record.Early, s.digest) || s.downBefore() && !s.unreachable())
+	return s.Missing && inSet(a.Record.Early, s.digest) || s.endsRepair() // the stable template did not work there
 }
 
 func (s *nodeState) belongsTo(stage *Stage) bool {
@@ -101,17 +100,17 @@ func (s *nodeState) unreachable() bool {
 func (s *nodeState) waitsToBeAdded() bool { return s.lacksFirstPod() && !s.turn }
 
 // lacksFirstPod reports whether the node needs a pod, and only the current template selects it.
-func (s *nodeState) lacksFirstPod() bool { return s.Missing && s.Role == Added }
+func (s *nodeState) lacksFirstPod() bool { return s.Missing && s.Role == OnlyCurrent }
 
-// isRemoved reports whether the update has taken the pod from a node that only the stable template selects.
-func (s *nodeState) isRemoved() bool { return s.Role == Removed && s.turn && len(s.Pods) == 0 }
+// isVacated reports whether the update has taken the pod from a node that only the stable template selects.
+func (s *nodeState) isVacated() bool { return s.Role == OnlyStable && s.turn && len(s.Pods) == 0 }
 
 // works reports whether the node exists and is ready. Otherwise the Ready condition of its pod proves nothing.
 func (s *nodeState) works() bool { return s.Object != nil && s.outage == nil }
 
 // isComplete reports whether the update has succeeded on the node. A template that selects no node at all never succeeds.
 func (s *nodeState) isComplete() bool {
-	return s.works() && s.outdated == nil && pairOf(s.Pods).updated.available() || s.isRemoved() && s.desired > 0
+	return s.works() && s.outdated == nil && pairOf(s.Pods).updated.available() || s.isVacated() && s.desired > 0
 }
 
 // takesPart reports whether the update is incomplete without the node.
@@ -120,8 +119,10 @@ func (s *nodeState) takesPart() bool {
 }
 
 func (s *nodeState) isStable(p *Pod) bool {
-	return !p.Updated && slices.Contains(s.attempt.StableHashes, p.Object.Labels[appsv1.ControllerRevisionHashLabelKey])
+	return !p.Updated && slices.Contains(s.attempt.StableHashes, p.hash())
 }
+
+func (p *Pod) hash() string { return p.Object.Labels[appsv1.ControllerRevisionHashLabelKey] }
 
 func (s *nodeState) isBroken(p *Pod) bool {
 	switch deadline := s.attempt.Rules.deadline(); {

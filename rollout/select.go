@@ -50,12 +50,12 @@ func (t *Totals) readPace(in *Input) {
 
 // selection contains the quotas of one call of Select.
 type selection struct {
-	lowest    int    // the first bucket with an incomplete node; -1 if there is none
-	start     quota  // for nodes that start to update
-	ordinary  quota  // for all steps except repairs
-	surplus   quota  // for steps of LimitSurplus
-	remaining budget // what the unavailable nodes leave
-	unreached budget // what the unavailable reached nodes leave
+	lowest       int    // the first bucket with an incomplete node; -1 if there is none
+	start        quota  // for nodes that start to update
+	ordinary     quota  // for all steps except repairs
+	surplus      quota  // for steps of LimitSurplus
+	remaining    budget // what the unavailable nodes leave
+	afterReached budget // what the unavailable reached nodes leave
 }
 
 // budget says how many more nodes can become unavailable, in all and in each group.
@@ -93,7 +93,7 @@ func (t *Totals) newSelection(in *Input) selection {
 	}
 	if slices.ContainsFunc(t.buckets, func(b *bucket) bool { return b.steps[LimitReached] > 0 }) {
 		disrupted := t.nodes[isDisrupted]
-		s.unreached = t.budgetOf(in.budget()-disrupted, disrupted, func(b *bucket) int { return b.disrupted })
+		s.afterReached = t.budgetOf(in.budget()-disrupted, disrupted, func(b *bucket) int { return b.disrupted })
 	}
 	return s
 }
@@ -134,15 +134,15 @@ func (t *Totals) allowSteps(s *selection, b *bucket) {
 	started += t.allow(b, LimitInPlace, rank, &s.ordinary, group, &s.remaining.all)
 	started += t.allow(b, LimitPolicy, rank, &s.ordinary)
 	t.allow(b, LimitSurplus, rank, &s.ordinary, &s.surplus)
-	s.unreached.all.nodes -= started
-	s.unreached.group(b.group).nodes -= started
+	s.afterReached.all.nodes -= started
+	s.afterReached.group(b.group).nodes -= started
 }
 
 // allowUnready decides about briefly unready pods, and about nodes before their turn.
 func (t *Totals) allowUnready(s *selection, a *Attempt) {
 	stageWaits := false
 	for _, b := range t.buckets {
-		t.allow(b, LimitReached, t.rankQuota(s, b), &s.ordinary, s.unreached.group(b.group), &s.unreached.all)
+		t.allow(b, LimitReached, t.rankQuota(s, b), &s.ordinary, s.afterReached.group(b.group), &s.afterReached.all)
 		stageWaits = stageWaits || b.steps[LimitBudget]+b.steps[LimitInPlace] > 0
 	}
 	closed := quota{0, t.turnReason(a, s.start)}

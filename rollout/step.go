@@ -25,7 +25,7 @@ func (in *Input) applyAttempt(n *Node, u *NodeUpdate, result *policyResult) {
 // countDamage corrects the counts of nodes whose pods do not tell whether the node is unavailable.
 func (s *nodeState) countDamage(u *NodeUpdate, p *Progress) {
 	switch {
-	case s.isRemoved() && s.isComplete():
+	case s.isVacated() && s.isComplete():
 		u.UsesBudget, p.Unavailable, p.Complete = false, 0, 1
 	case s.waitsToBeAdded(), !s.takesPart() && len(s.Pods) == 0:
 		u.UsesBudget, p.Unavailable = false, 0
@@ -35,7 +35,7 @@ func (s *nodeState) countDamage(u *NodeUpdate, p *Progress) {
 			p.Unavailable, p.Complete, p.Pending = 1, 0, 0
 		}
 	}
-	if s.Missing && s.Role != Removed {
+	if s.Missing && s.Role != OnlyStable {
 		p.Outdated = 1
 	}
 }
@@ -48,7 +48,7 @@ func (s *nodeState) restrict(u *NodeUpdate) {
 		u.wait(s.terms.Wait)
 	case s.needsRepair():
 		u.Limit = LimitRepair
-	case s.skipped != "":
+	case s.skipped != "" && !s.endsRepair():
 		u.wait(s.skipped)
 	case !s.turn && s.broken && !s.unreachable() && !s.Missing:
 		u.Limit = LimitEarly
@@ -76,7 +76,8 @@ func (s *nodeState) needsRepair() bool {
 		return false
 	}
 	if s.attempt.IsWayBack() {
-		return s.outage != nil || !s.outdated.available()
+		// At the end of every update, the previous revision remains on the nodes that are down. It is not suspected.
+		return !s.outdated.available() || s.outage != nil && s.outdated.hash() != s.attempt.Record.Previous
 	}
 	return s.outage != nil && s.broken && !s.expectsRecovery()
 }
@@ -85,3 +86,6 @@ func (s *nodeState) needsRepair() bool {
 func (s *nodeState) expectsRecovery() bool {
 	return s.isStable(s.outdated) && s.Eligible && !s.downBefore()
 }
+
+// endsRepair reports whether the node needs the current template, because a repair would delete a stable pod again.
+func (s *nodeState) endsRepair() bool { return s.Missing && s.downBefore() && !s.unreachable() }

@@ -1,6 +1,7 @@
 package events
 
 import (
+	"maps"
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -29,9 +30,11 @@ type indexedDaemonSet struct {
 	key          types.NamespacedName
 	uid          types.UID
 	generation   int64
-	misscheduled bool            // the status counts misscheduled pods
-	hasPolicy    bool            // a rollout policy applies
-	selector     labels.Selector // of the orphans to adopt
+	misscheduled bool              // the status counts misscheduled pods
+	hasPolicy    bool              // a rollout policy applies
+	annotations  map[string]string // with which hasPolicy was set
+	labels       map[string]string // likewise
+	selector     labels.Selector   // of the orphans to adopt
 	matcher      *placement.Matcher
 }
 
@@ -52,7 +55,10 @@ func (x *DaemonSetIndex) Update(ds *appsv1.DaemonSet) {
 		x.daemonSets = slices.Insert(x.daemonSets, position, nil)
 	} else if old := x.daemonSets[position]; x.options.Owner.Empty() && old.uid == ds.UID && old.generation == ds.Generation && ds.Generation != 0 {
 		// The spec is the same. This is not certain for a custom resource, because its template can also depend on metadata.
-		old.misscheduled, old.hasPolicy = ds.Status.NumberMisscheduled > 0, x.hasPolicy(ds)
+		old.misscheduled = ds.Status.NumberMisscheduled > 0
+		if !maps.Equal(old.annotations, ds.Annotations) || !maps.Equal(old.labels, ds.Labels) {
+			old.hasPolicy, old.annotations, old.labels = x.hasPolicy(ds), maps.Clone(ds.Annotations), maps.Clone(ds.Labels)
+		}
 		return
 	}
 	x.daemonSets[position] = &indexedDaemonSet{
@@ -61,6 +67,8 @@ func (x *DaemonSetIndex) Update(ds *appsv1.DaemonSet) {
 		generation:   ds.Generation,
 		misscheduled: ds.Status.NumberMisscheduled > 0,
 		hasPolicy:    x.hasPolicy(ds),
+		annotations:  maps.Clone(ds.Annotations),
+		labels:       maps.Clone(ds.Labels),
 		selector:     adoptionSelector(ds.Spec.Selector),
 		matcher:      placement.NewMatcher(&ds.Spec.Template.Spec, x.options.Placement),
 	}

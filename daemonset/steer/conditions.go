@@ -42,7 +42,7 @@ func HandBack(ds *appsv1.DaemonSet, now time.Time) Decision {
 			Events:       []daemonset.Event{{Type: corev1.EventTypeNormal, Reason: text.Reason, Note: text.Message}},
 		},
 		Conditions: []appsv1.DaemonSetCondition{
-			text.As(Reconciling, false), text.As(Stalled, false), text.As(Steered, false), text.As(daemonset.RolledOut, false),
+			text.As(Reconciling, false), text.As(Stalled, false), text.As(Steered, false), text.As(daemonset.RolledOut, false), text.As(Recorded, false),
 		},
 	}
 }
@@ -77,10 +77,13 @@ func (d *Decision) steered(ds *appsv1.DaemonSet, program string, now time.Time) 
 	return text.As(Steered, true)
 }
 
+// noRecord is the reason of the condition Recorded without Options.Record.
+const noRecord = "NoRecord"
+
 func recorded(o *Options, now time.Time) appsv1.DaemonSetCondition {
 	text := condition.Text{Reason: "Recorded", Message: "The current ControllerRevision has the record of the rollout.", Since: now}
 	if !o.Record {
-		text.Reason = "NoRecord"
+		text.Reason = noRecord
 		text.Message = "Without a record, only the budget, the count of damaged nodes and the phase Complete are promised. " +
 			"The rollout can forget removed nodes, passed stages, used approvals and the way back. Allow the program to update controllerrevisions."
 	}

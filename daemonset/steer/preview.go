@@ -4,10 +4,10 @@ import (
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
-	corev1 "k8s.io/api/core/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/condition"
+	"github.com/daemonplan/daemonplan/rollout"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
 
@@ -26,7 +26,7 @@ func OptionsFor(ds *appsv1.DaemonSet, o daemonset.Options) Options {
 	if o.Policy == nil {
 		o.Policy = policy.FromAnnotation(policy.Annotation)
 	}
-	return Options{Plan: o, Record: !o.NoRecord && condition.Of(ds, Recorded).Status != corev1.ConditionFalse}
+	return Options{Plan: o, Record: !o.NoRecord && condition.Of(ds, Recorded).Reason != noRecord}
 }
 
 // Preview returns what happens next to any DaemonSet, for people to read. If [IsRequested] is true, the plan combines the changes
@@ -39,6 +39,10 @@ func Preview(s daemonset.Snapshot, o daemonset.Options) (daemonset.Plan, error) 
 	steering, err := daemonset.Compute(s, OptionsFor(s.Objects.DaemonSet, o).PlanOptions())
 	if err != nil {
 		return daemonset.Plan{}, err
+	}
+	if stalled := condition.Of(s.Objects.DaemonSet, Stalled); stalled.Reason == string(OtherProgram) && steering.Rollout != nil {
+		r := steering.Rollout
+		r.Phase, r.Stalled, r.Message, steering.Deletes = rollout.Phase(OtherProgram), true, stalled.Message, nil
 	}
 	return Combine(plan, steering), nil
 }

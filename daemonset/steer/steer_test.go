@@ -342,6 +342,10 @@ func TestOtherProgram(t *testing.T) {
 		assert.Equal(t, "Stalled=OtherProgram Steered=None", conditionsOf(ds))
 	}
 
+	preview, err := steer.Preview(withAnnotations(s, policy.Annotation, ""), daemonset.Options{})
+	require.NoError(t, err)
+	assert.Empty(t, preview.Deletes)
+
 	withAnnotations(s, steer.ProgramAnnotation, "two")
 	for range 2 {
 		_, deletes = next(t, s, "one")
