@@ -3,6 +3,7 @@ package daemonset
 import (
 	"fmt"
 	"strconv"
+	"slices"
 	"strings"
 
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
@@ -71,10 +72,21 @@ func (c *cluster) failedMessage(r *Rollout) string {
 		return "Too many pods fail although their template was stable, so available pods stay."
 	}
 	text := "Too many updated pods fail."
-	if r.Failed > len(r.NeedHelp) || c.keepsStable() { // the deletion of a pod would not test the new template again
+	if !c.canRetryWithPods(r) {
 		text += " " + c.restart()
 	}
 	return text + " To return to the previous template, " + c.undo()
+}
+
+// canRetryWithPods reports whether the deletion of the failed pods tests the new template again on each failed node.
+func (c *cluster) canRetryWithPods(r *Rollout) bool {
+	failed, retried := c.attempt.Record.Failed, 0
+	for _, name := range r.NeedHelp {
+		_, hasFailed := slices.BinarySearch(failed, rollout.DigestOf(name))
+		n := c.index[name]
+		retried += toInt(hasFailed && n.obj != nil && !n.hasOutdatedPod())
+	}
+	return retried >= len(failed) && !c.keepsStable()
 }
 
 func (c *cluster) progressMessage(r *Rollout) string {

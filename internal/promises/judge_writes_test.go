@@ -122,6 +122,12 @@ func (j *judge) needsNoTurn(s *site) bool {
 		j.saw("a broken pod first", count(j.sites, func(o *site) bool { return o.started || j.damaged(o) }) == 0)
 }
 
+// awaitsRepair reports whether a pod keeps the node down. An update need not suspect a stable pod, or a ready one that was stable.
+func (j *judge) awaitsRepair(n *node) bool {
+	trusted := func(p *pod) bool { return p.hash == j.stable || p.ready && slices.Contains(j.onceStable, p.hash) }
+	return n.state != up && n.fault == up && count(j.cache.podsOn(n.name), trusted) == 0
+}
+
 // checkRepairs checks that the way back replaces unready pods first. As in Kubernetes, missing and excess pods precede any update.
 func (j *judge) checkRepairs() {
 	if !j.wayBack || j.cache.spec.paused || j.podWrites > count(j.sites, func(s *site) bool { return s.started }) {

@@ -118,7 +118,7 @@ func run(ctx context.Context, seed int, r *report) {
 			}
 			p.run(ctx)
 		}
-		if tick > calm+2*minute && u.phase() == "Complete" && c.spec.template.isGood() && count(c.nodes, u.awaitsRepair) == 0 {
+		if tick > calm+2*minute && u.phase() == "Complete" && c.spec.template.isGood() && count(c.nodes, p.judge.awaitsRepair) == 0 {
 			return
 		}
 		if c.noRecord && tick > 2*calm { // promise 8 needs the record

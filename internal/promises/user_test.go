@@ -145,6 +145,8 @@ func (u *user) followStatus() {
 		u.editRules(func(r *rules) { r.partition = "" })
 	case "NoCanaryNodes":
 		u.join(cmp.Or(u.spec.rules.stages[0].wave, "1"), cmp.Or(u.spec.template.pool, "a"))
+	case "NoEligibleNodes":
+		u.apply(u.newTemplate(good, ""))
 	case "UnreadableRecord":
 		u.setRecord(find(u.revisions, func(r *appsv1.ControllerRevision) bool { return strings.Contains(u.status.Message, r.Name+" ") }), "")
 	case "CanariesLost", "TooManyFailed":
@@ -152,11 +154,6 @@ func (u *user) followStatus() {
 			u.apply(u.newTemplate(good, u.spec.template.pool))
 		}
 	}
-}
-
-// awaitsRepair reports whether a pod keeps the node down. The update need not suspect a stable pod.
-func (u *user) awaitsRepair(n *node) bool {
-	return n.state != up && n.fault == up && count(u.podsOn(n.name), func(p *pod) bool { return p.hash == u.status.Stable }) == 0
 }
 
 // repair does what no update can do. With skipDownNodes, a faulty node stays down unless the status names it.
