@@ -2,8 +2,8 @@ package daemonset
 
 import (
 	"fmt"
-	"strconv"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"

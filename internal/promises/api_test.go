@@ -16,7 +16,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset"
 )
 
-// api connects the Driver to the cluster, and shows its writes to the judge.
+// api connects the Driver to the cluster, and shows its writes to the checker.
 type api struct {
 	*program
 	clusterapi.ClusterAPI // nil, because no run needs the other methods
@@ -67,7 +67,7 @@ func (a api) CreatePod(_ context.Context, o *corev1.Pod) (*corev1.Pod, error) {
 	term := o.Spec.Affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution.NodeSelectorTerms[0]
 	p := a.addPod(o.Name, term.MatchFields[0].Values[0], o.Labels[hashLabel], o.Labels[generationLabel])
 	a.check(p.template.image() == o.Spec.Containers[0].Image, "a pod has the hash of another template")
-	a.judge.podCreated(p)
+	a.checker.podCreated(p)
 	return p.object, nil
 }
 
@@ -76,7 +76,7 @@ func (a api) DeletePod(_ context.Context, ref daemonset.Ref) error {
 		return err
 	}
 	hasUID := func(p *pod) bool { return p.object.UID == ref.UID }
-	a.judge.podDeleted(find(a.cache.pods, hasUID))
+	a.checker.podDeleted(find(a.cache.pods, hasUID))
 	p := find(a.pods, hasUID)
 	if p == nil {
 		return apierrors.NewNotFound(schema.GroupResource{}, ref.Name)
@@ -93,7 +93,7 @@ func (a api) UpdateRevision(_ context.Context, r *appsv1.ControllerRevision) (*a
 	a.check(!a.noRecord, "steering writes a revision without the permission")
 	old := cmp.Or(a.revision(r.Name), &appsv1.ControllerRevision{})
 	if err := a.admit(old.ResourceVersion == r.ResourceVersion); err != nil {
-		a.judge.unrecorded = true
+		a.checker.unrecorded = true
 		return nil, err
 	}
 	a.logf("  record %s", r.Annotations[daemonset.RecordAnnotation])
@@ -112,7 +112,7 @@ func (a api) PatchDaemonSet(_ context.Context, _ daemonset.Ref, patch []byte) (*
 	if err := a.admit(strings.Contains(string(patch), `"resourceVersion":"`+a.spec.object.ResourceVersion+`"`)); err != nil {
 		return nil, err
 	}
-	a.judge.rolledBack(a.templateIn(patch))
+	a.checker.rolledBack(a.templateIn(patch))
 	a.user.apply(a.templateIn(patch))
 	return a.spec.object, nil
 }

@@ -126,8 +126,8 @@ func (c *cluster) join(wave, pool string) *node {
 	})
 }
 
-func (c *cluster) joinAny() *node {
-	return c.join(pick(c.dice, "1", "2", "3"), pick(c.dice, "a", "a", "b"))
+func (c *cluster) joinAny() {
+	c.join(pick(c.dice, "1", "2", "3"), pick(c.dice, "a", "a", "b"))
 }
 
 func (c *cluster) putNode(old *node, n node) *node {

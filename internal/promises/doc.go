@@ -1,6 +1,6 @@
 // Package promises tests the promises of rollout policies in random clusters. It contains only tests.
 //
-// Each seed runs a clusterapi.Driver, as a controller or for steering, in a cluster with faults and a restless user. A judge
+// Each seed runs a clusterapi.Driver, as a controller or for steering, in a cluster with faults and a restless user. A checker
 // compares every write and every status with the nodes and pods. It shares no code with the policies, and never parses the record.
 //
 // DAEMONPLAN_FIRST_SEED and DAEMONPLAN_SEEDS select the seeds. A single seed logs all that happens:

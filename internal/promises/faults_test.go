@@ -12,7 +12,7 @@ const (
 	neverReady      behavior = "neverReady"
 	failsOnOldNodes behavior = "failsOnOldNodes"
 	crashes         behavior = "crashes"      // now and then
-	hurtsNode       behavior = "hurtsNode"    // until the pod is gone
+	hurtsNode       behavior = "hurtsNode"    // until the pod is deleted
 	wrecksNode      behavior = "wrecksNode"   // until a good pod runs
 	killsKubelet    behavior = "killsKubelet" // until the user removes the pod
 )

@@ -22,11 +22,11 @@ import (
 // program is a controller or a steering program. It syncs only after an event, after an error, or when the Driver asks for it.
 type program struct {
 	*cluster
-	user   *user
-	judge  *judge
-	driver *clusterapi.Driver // nil after a crash
-	mapper *clusterapi.EventMapper
-	due    int // the time of the next sync
+	user    *user
+	checker *checker
+	driver  *clusterapi.Driver // nil after a crash
+	mapper  *clusterapi.EventMapper
+	due     int // the time of the next sync
 
 	cache       store
 	frozenUntil [4]int // the cache of each kind of object can be stale
@@ -74,10 +74,10 @@ func (p *program) watch() {
 	}
 	if isFresh(2) {
 		p.cache.pods = p.pods
-		unseen := filter(p.judge.created, func(q *pod) bool { return !slices.Contains(old.pods, q) }) // such a pod can be gone already
+		unseen := filter(p.checker.created, func(q *pod) bool { return !slices.Contains(old.pods, q) }) // such a pod can be deleted already
 		object := func(p *pod) *corev1.Pod { return p.object }
 		enqueued += sendEvents(nil, unseen, object, p.mapper.Pod) + sendEvents(slices.Concat(old.pods, unseen), p.pods, object, p.mapper.Pod)
-		p.judge.created, p.judge.deleted = nil, nil
+		p.checker.created, p.checker.deleted = nil, nil
 	}
 	if isFresh(3) {
 		p.cache.revisions = p.revisions
@@ -113,7 +113,7 @@ func (p *program) run(ctx context.Context) {
 		return
 	}
 	result, err := p.driver.SyncWith(ctx, key, p.plan)
-	p.judge.endSync(err)
+	p.checker.endSync(err)
 	switch {
 	case err != nil:
 		p.check(errors.Is(err, errRefused) || apierrors.IsConflict(err), "a sync fails without a cause")
@@ -137,7 +137,7 @@ func (p *program) plan(o *clusterapi.Observation) (daemonset.Plan, error) {
 	}
 	p.saw("a stale cache", !slices.Equal(p.cache.pods, p.pods) || !slices.Equal(p.cache.nodes, p.nodes))
 	p.user.status = status{Rollout: *plan.Rollout, of: p.cache.spec, number: plan.Revision.Number}
-	p.judge.beginSync(p.now, plan.Revision, plan.Rollout)
+	p.checker.beginSync(p.now, plan.Revision, plan.Rollout)
 	return plan, nil
 }
 

@@ -96,7 +96,7 @@ func run(ctx context.Context, seed int, r *report) {
 	c := &cluster{dice: d, setup: d.anySetup(), report: r, now: longAgo, registryDownUntil: longAgo, byHash: map[string]*template{}}
 	u := &user{cluster: c, policies: map[string]*rules{}}
 	p := &program{cluster: c, user: u}
-	p.judge = &judge{setup: c.setup, report: r, cache: &p.cache, byHash: c.byHash}
+	p.checker = &checker{setup: c.setup, report: r, cache: &p.cache, byHash: c.byHash}
 	r.noteSetup(c.setup)
 	u.install()
 	if c.now = 1; c.chance(70) { // otherwise the program starts without any record
@@ -118,7 +118,7 @@ func run(ctx context.Context, seed int, r *report) {
 			}
 			p.run(ctx)
 		}
-		if tick > calm+2*minute && u.phase() == "Complete" && c.spec.template.isGood() && count(c.nodes, p.judge.awaitsRepair) == 0 {
+		if tick > calm+2*minute && u.phase() == "Complete" && c.spec.template.isGood() && count(c.nodes, p.checker.awaitsRepair) == 0 {
 			return
 		}
 		if c.noRecord && tick > 2*calm { // promise 8 needs the record

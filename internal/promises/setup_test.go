@@ -70,7 +70,7 @@ type stage struct {
 	canary bool
 }
 
-// rules is a rollout policy as the user and the judge understand it.
+// rules is a rollout policy as the user and the checker understand it.
 type rules struct {
 	name                                   string
 	stages                                 []stage
@@ -100,8 +100,15 @@ func (c *cluster) anyRules() rules {
 func (c *cluster) chooseStages(r *rules) {
 	one := stage{size: "1", canary: true}
 	r.stages = pick(c.dice, [][]stage{
-		nil, {one}, {one}, {{size: "2", canary: true}}, {{size: "25%", canary: true}}, {{wave: "1", canary: true}},
-		{{wave: "1"}, {wave: "2"}}, {one, {wave: "2"}, {wave: "3"}}, {{wave: "3", canary: true}, {wave: "2"}},
+		nil,
+		{one},
+		{one},
+		{{size: "2", canary: true}},
+		{{size: "25%", canary: true}},
+		{{wave: "1", canary: true}},
+		{{wave: "1"}, {wave: "2"}},
+		{one, {wave: "2"}, {wave: "3"}},
+		{{wave: "3", canary: true}, {wave: "2"}},
 	}...)
 	if c.custom && c.chance(50) {
 		r.stages = []stage{one, {size: "50%"}}

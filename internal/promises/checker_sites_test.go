@@ -1,0 +1,135 @@
+package promises_test
+
+import (
+	"slices"
+	"strings"
+)
+
+// site is a node with its pods at the start of a sync. This file defines the words of the promises for it.
+type site struct {
+	name              string
+	node              *node  // nil if it was removed
+	pods              []*pod // including those that terminate
+	live              int    // the pods that do not
+	updated, outdated *pod   // live pods; nil if there is none
+	started, risked   bool   // this sync has started the update here, and the pod was not broken
+}
+
+func (k *checker) findSites() {
+	k.sites = nil
+	for _, n := range k.cache.nodes {
+		k.sites = append(k.sites, &site{name: n.name, node: n})
+	}
+	for _, p := range slices.Concat(k.cache.pods, k.created) {
+		s := k.site(p.node)
+		if k.saw("a pod of a removed node", s.node == nil) && s.pods == nil {
+			k.sites = append(k.sites, s)
+		}
+		s.pods = append(s.pods, p)
+		switch {
+		case k.saw("a terminating pod", p.deleted != 0), slices.Contains(k.deleted, p):
+		case p.template == k.current:
+			s.updated, s.live = p, s.live+1
+		default:
+			s.outdated, s.live = p, s.live+1
+		}
+	}
+}
+
+func (k *checker) site(name string) *site {
+	if s := find(k.sites, func(s *site) bool { return s.name == name }); s != nil {
+		return s
+	}
+	return &site{name: name}
+}
+
+func (s *site) is(state int) bool       { return s.node != nil && s.node.state == state }
+func (s *site) works() bool             { return s.is(up) }
+func (s *site) down() bool              { return s.is(notReady) || s.is(unreachable) }
+func (s *site) inWave(wave string) bool { return s.node != nil && s.node.wave == wave }
+
+// kept returns the template of nodes before their turn; nil if they get the current one.
+func (k *checker) kept() *template {
+	if !k.keepStable || k.account.WayBack || k.cache.revision("agent-"+k.account.Stable) == nil {
+		return nil
+	}
+	return k.byHash[k.account.Stable]
+}
+
+func (k *checker) desired() int { return count(k.cache.nodes, k.current.mayStartOn) }
+func (k *checker) wanted(s *site) bool {
+	return k.current.mayStartOn(s.node) || k.kept().mayStartOn(s.node)
+}
+func (k *checker) candidate(s *site) bool  { return s.works() && k.current.mayStartOn(s.node) }
+func (k *checker) joined(s *site) bool     { return s.node.created > k.opened }
+func (k *checker) downBefore(s *site) bool { return s.down() && s.node.since < k.began }
+func (k *checker) available(p *pod) bool   { return p != nil && p.ready && k.now-p.since >= k.minReady }
+
+func (k *checker) done(s *site) bool    { return s.works() && s.outdated == nil && k.available(s.updated) }
+func (k *checker) baked(s *site) bool   { return k.done(s) && k.now-s.updated.since >= k.bake }
+func (k *checker) damaged(s *site) bool { return k.reached(s) && !k.done(s) }
+
+// counted reports whether the percentages of a policy can include the node, because it is eligible or can be reached.
+func (k *checker) counted(s *site) bool {
+	return k.wanted(s) || s.updated != nil || s.live == 0 && (len(s.pods) > 0 || k.current.mayStayOn(s.node) || k.kept().mayStayOn(s.node))
+}
+
+// needsPod reports whether the node should have a pod, whether or not it is its turn.
+func (k *checker) needsPod(s *site) bool {
+	return k.current.mayStartOn(s.node) && (k.kept() == nil || k.kept().mayStartOn(s.node))
+}
+
+// broken includes a ready pod whose node has been down for the deadline.
+func (k *checker) broken(s *site, p *pod) bool {
+	if p != nil && p.ready {
+		return s.down() && k.now-s.node.since >= k.deadline
+	}
+	return p != nil && (p.cannotPull || p.restarts > 1 || k.now-p.since >= k.deadline)
+}
+
+func (k *checker) reached(s *site) bool {
+	switch {
+	case k.downBefore(s), k.downUntouched(s):
+		return false
+	case s.updated != nil:
+		return !k.wayBack || s.updated.created >= k.began
+	}
+	return s.live == 0 && (k.needsPod(s) || s.down() && len(s.pods) > 0)
+}
+
+// downUntouched reports whether the node still has the outdated pod with which it went down, and had no updated one then.
+func (k *checker) downUntouched(s *site) bool {
+	changed := func(p *pod) bool {
+		return p.template == k.current && p.created <= s.node.since || p.deleted != 0 && p.deleted <= s.node.since
+	}
+	return s.down() && count(s.pods, changed) == 0 && count(s.pods, func(p *pod) bool { return p.template != k.current }) > 0
+}
+
+func (k *checker) fails(s *site) bool {
+	p := s.updated
+	return p != nil && k.reached(s) && (k.broken(s, p) || k.maxFailed > 0 && p.restarts > 1 && k.now-p.since < p.restarts*k.deadline)
+}
+
+func (k *checker) unavailable(s *site) bool {
+	return k.damaged(s) || k.needsPod(s) && (s.works() || !k.skipDown) && count(s.pods, func(p *pod) bool { return p.deleted == 0 && k.available(p) }) == 0
+}
+
+// String returns for example "n7/2a:NotReady(v0! v1)". A pod with ! is not ready, and one with ~ terminates.
+func (s *site) String() string {
+	text := s.name + ":removed"
+	if n := s.node; n != nil {
+		text = s.name + "/" + n.wave + n.pool + [...]string{"", ":NotReady", ":Unknown"}[n.state] + string(n.taint) + mark(n.held, ":held")
+	}
+	var pods []string
+	for _, p := range s.pods {
+		pods = append(pods, p.template.image()+mark(!p.ready, "!")+mark(p.deleted != 0, "~"))
+	}
+	return text + "(" + strings.Join(pods, " ") + ")"
+}
+
+func mark(applies bool, text string) string {
+	if applies {
+		return text
+	}
+	return ""
+}

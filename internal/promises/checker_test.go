@@ -1,0 +1,234 @@
+package promises_test
+
+import (
+	"slices"
+
+	"github.com/daemonplan/daemonplan/daemonset"
+)
+
+// checker checks the promises. No program can act on what it cannot know, so the checker sees the cache and all writes of the program.
+//
+// The status claims that a stage has passed, or that a revision is stable. The checker accepts such a claim only with evidence from
+// nodes and pods, and then holds the program to it.
+type checker struct {
+	*setup
+	*report
+	cache            *store
+	byHash           map[string]*template
+	created, deleted []*pod // writes that the cache does not show yet
+
+	memory
+	saved memory // a program cannot remember what it saw in a sync whose record was refused
+
+	// These fields describe the running sync.
+	*rules
+	now        int
+	current    *template
+	account    *daemonset.Rollout // nil between syncs
+	sites      []*site
+	halted     bool // the status says that no policy applies now
+	unrecorded bool // the write of the record failed
+	podWrites  int
+}
+
+type memory struct {
+	stable, previous string
+	onceStable       []string
+	previousUnknown  bool // a record was lost
+	attempt
+}
+
+type attempt struct {
+	revision      daemonset.Revision
+	began, opened int
+	wayBack       bool
+	firstRecord   bool // the revision had no record, so nothing shows that its approval was used
+	knownStages   []stage
+	passed        int
+	mostNodes     int      // the largest number of counted nodes
+	fewOldNodes   bool     // at some time, only new nodes could be canaries
+	touched       []string // nodes on which the update has started
+	victims       []string // nodes that lost a working pod as members of a stage with a size
+	failed        []string
+}
+
+func (k *checker) beginSync(now int, revision daemonset.Revision, account *daemonset.Rollout) {
+	k.now, k.account, k.rules, k.current = now, account, k.cache.spec.rules, k.cache.spec.template
+	k.saved, k.unrecorded, k.podWrites = k.memory, false, 0
+	k.findSites()
+	if k.log != nil {
+		k.logf("%d:%02d %v/%d stable=%s paused=%t %+v\n    %v", now/minute, now%minute, *k.current, revision.Number, account.Stable, k.cache.spec.paused, account.Account, k.sites)
+	}
+	k.saw(string(account.Phase), true)
+	k.halted = k.says("SpecNotObserved", "UnreadableRecord")
+	k.check(k.halted || !isUnreadable(k.cache.revision(revision.Name)), "an unreadable record is not reported")
+	switch {
+	case k.halted:
+		return
+	case k.noRecord:
+		k.attempt = attempt{began: longAgo, wayBack: account.WayBack}
+	default:
+		k.followAttempt(revision)
+		k.checkStages()
+		k.checkFailures()
+	}
+	k.checkComplete()
+}
+
+func (k *checker) endSync(err error) {
+	if k.account == nil {
+		return
+	}
+	if err == nil && !k.halted && !k.noRecord {
+		k.checkRepairs()
+	}
+	if k.saw("a refused record", k.unrecorded) {
+		k.memory = k.saved
+	}
+	k.account = nil
+}
+
+func (k *checker) says(phases ...string) bool {
+	return slices.Contains(phases, string(k.account.Phase))
+}
+
+// followAttempt notices a new attempt. The loss of the record also begins one.
+func (k *checker) followAttempt(revision daemonset.Revision) {
+	last := k.cache.revision(k.revision.Name)
+	lost := k.saw("a lost record", k.revision.Name != "" && (!hasRecord(last) || isUnreadable(last)))
+	gap := lost || revision != k.revision && (k.stable == "" || revision.Number > k.revision.Number+1)
+	if lost || revision != k.revision {
+		stored := k.cache.revision(revision.Name)
+		k.attempt = attempt{revision: revision, began: k.now, opened: k.now, firstRecord: !hasRecord(stored)}
+		if stored != nil && k.firstRecord {
+			k.opened = int(stored.CreationTimestamp.Sub(noon).Seconds())
+		}
+	}
+	if gap {
+		k.guessStable()
+	}
+	k.checkStable()
+	k.mostNodes = max(k.mostNodes, count(k.sites, k.counted))
+	for _, s := range k.sites {
+		if s.updated != nil {
+			k.touched = with(k.touched, s.name)
+		}
+	}
+}
+
+// guessStable accepts what a program can conclude without a record: a revision that was stable, or that of the oldest pod.
+func (k *checker) guessStable() {
+	claim := k.account.Stable
+	isOldest := func(p *pod) bool {
+		return p.hash == claim && count(k.cache.pods, func(o *pod) bool { return o.created < p.created }) == 0
+	}
+	k.previousUnknown = true
+	for _, p := range k.cache.pods {
+		if claim == k.revision.Hash { // the guess can have become the previous revision at once
+			k.onceStable = with(k.onceStable, p.hash)
+		}
+	}
+	if claim == "" || slices.Contains(k.saved.onceStable, claim) || count(k.cache.pods, isOldest) > 0 {
+		k.stable = claim
+	}
+}
+
+// checkStable checks which revisions are a way back, because those need no stages.
+func (k *checker) checkStable() {
+	hash, done := k.revision.Hash, count(k.sites, k.done)
+	behind := count(k.sites, func(s *site) bool { return s.works() && s.outdated != nil && k.current.mayStartOn(s.node) })
+	if k.account.Stable != k.stable {
+		k.check(k.account.Stable == hash && behind == 0 && 2*done > k.desired(), "3: a revision becomes stable without evidence")
+		if k.previous == hash {
+			k.stable = ""
+		}
+		k.stable, k.previous = hash, k.stable
+		k.previousUnknown = k.previousUnknown && slices.Contains(k.onceStable, hash)
+	}
+	k.check(k.stable == hash || !k.says("Complete") || 2*done <= len(k.sites), "6: a complete revision is not stable")
+	k.wayBack = hash == k.stable || hash == k.previous
+	if k.previousUnknown && hash != k.stable && slices.Contains(k.onceStable, hash) {
+		k.wayBack = k.account.WayBack
+	}
+	k.onceStable = with(k.onceStable, k.stable)
+	k.saw("a return to the previous revision", k.wayBack && hash != k.stable)
+	k.check(k.account.WayBack == k.wayBack, "6: the status is wrong about the way back")
+	k.check(!k.wayBack || k.account.Stage == 0 && !k.says("AwaitingApproval", "CanaryIncomplete", "PartitionReached"), "6: the way back waits")
+}
+
+func (k *checker) approved() bool {
+	s := k.cache.spec
+	return !k.manual || s.approvedFor == k.revision.Number || k.firstRecord && s.approval == k.revision.Hash
+}
+
+func (k *checker) checkStages() {
+	if k.wayBack {
+		return
+	}
+	if !slices.Equal(k.stages, k.knownStages) {
+		k.saw("changed stages", k.passed > 0)
+		k.fewOldNodes = k.fewOldNodes || k.knownStages != nil
+		k.knownStages, k.passed, k.victims = k.stages, 0, nil
+	}
+	claim := len(k.stages)
+	if k.account.Stage > 0 {
+		claim = k.account.Stage - 1
+	}
+	if !k.approved() {
+		k.saw("a used approval", k.cache.spec.approval == k.revision.Hash && k.says("AwaitingApproval"))
+		k.check(claim == 0, "7: a stage has passed without an approval for this attempt")
+		k.passed = 0
+	}
+	k.fewOldNodes = k.fewOldNodes || count(k.sites, func(s *site) bool { return k.candidate(s) && !s.node.held && !k.joined(s) }) == 0
+	k.check(claim >= k.passed, "5: a passed stage is open again")
+	for ; k.passed < claim; k.passed, k.opened = k.passed+1, k.now {
+		k.checkEvidence(k.stages[k.passed])
+	}
+}
+
+func (k *checker) checkEvidence(st stage) {
+	k.saw("a later stage passes", k.passed > 0)
+	k.check(count(k.sites, k.fails) == 0, "3: a stage passes while a node fails")
+	baked := filter(k.sites, func(s *site) bool { return k.baked(s) && (st.wave == "" || s.inWave(st.wave)) })
+	k.check(len(baked) > 0 || k.passed > 0, "3: the first stage passes without a baked pod")
+	if st.wave == "" {
+		k.check(len(baked) >= min(st.size.of(k.desired()), count(k.sites, k.candidate)), "3: a stage passes with too few baked pods")
+		k.check(k.passed > 0 || k.fewOldNodes || count(baked, k.joined) < len(baked), "3: only new nodes have tested the revision")
+		return
+	}
+	for _, s := range filter(k.sites, func(s *site) bool { return s.inWave(st.wave) && (k.candidate(s) || k.reached(s)) }) {
+		k.check(k.baked(s) || k.joined(s) && s.outdated == nil && len(baked) > 0, "3: a wave passes before a member has baked")
+	}
+}
+
+func (k *checker) checkFailures() {
+	k.failed = filter(k.failed, func(name string) bool { return !k.done(k.site(name)) })
+	for _, s := range filter(k.sites, k.fails) {
+		k.failed = with(k.failed, s.name)
+		k.saw("a ready pod that crashes", s.updated.ready)
+	}
+	limit := k.maxFailed
+	if k.passed == 0 && len(k.stages) > 0 {
+		first := k.stages[0]
+		limit = min(limit, max(1, first.size.of(k.mostNodes), count(k.sites, func(s *site) bool { return s.inWave(first.wave) })))
+	}
+	if limit == 0 || len(k.failed) < limit || k.wayBack {
+		k.failed = nil
+		return
+	}
+	k.saw("a removed failed node", count(k.failed, func(name string) bool { return k.site(name).node == nil }) > 0)
+	k.check(k.says("TooManyFailed", "Paused", "OutsideWindow", "NoEligibleNodes", "Complete"), "4: the status forgets failed nodes")
+}
+
+func (k *checker) checkComplete() {
+	if !k.says("Complete") {
+		return
+	}
+	k.check(k.current.pool != "typo" || k.wayBack || count(k.cache.nodes, k.byHash[k.account.Stable].mayStartOn) == 0, "9: Complete without any pod")
+	for _, s := range filter(k.sites, func(s *site) bool { return !k.done(s) }) {
+		k.check(!k.candidate(s) && !k.reached(s), "9: Complete while a node lacks an available updated pod")
+		if k.saw("a node is left out", k.current.mayStayOn(s.node) && len(s.pods) > 0) {
+			k.check(slices.Contains(k.account.LeftOut, s.name), "9: the status does not name a node that is left out")
+		}
+	}
+}

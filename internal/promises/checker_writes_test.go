@@ -1,0 +1,142 @@
+package promises_test
+
+import (
+	"slices"
+)
+
+func (k *checker) podCreated(p *pod) {
+	k.logf("  create v%d on %s", p.template.id, p.node)
+	k.created, k.podWrites = append(k.created, p), k.podWrites+1
+	switch s := k.site(p.node); {
+	case k.saw("a stable pod", p.template != k.current):
+		k.check(p.template == k.kept() && s.live == 0 && p.template.mayStartOn(s.node), "a pod is created from a wrong template")
+	case k.saw("a surge pod", s.outdated != nil), k.kept() != nil:
+		k.saw("an added node", !k.needsPod(s))
+		k.checkStart(s)
+	}
+}
+
+func (k *checker) podDeleted(p *pod) {
+	k.logf("  delete v%d on %s", p.template.id, p.node)
+	k.deleted, k.podWrites = append(k.deleted, p), k.podWrites+1
+	s := k.site(p.node)
+	excluded := s.node != nil && !k.current.mayStayOn(s.node)
+	switch {
+	case excluded && (!k.kept().mayStayOn(s.node) || s.updated != nil):
+	case s.live > 1: // the end of a surge; of two outdated pods, Kubernetes keeps the older one
+		k.check(s.updated == nil || s.live > 2 || !p.ready || k.available(s.updated), "1: a surge ends before the updated pod is available")
+	default:
+		k.saw("an excluded pod in its turn", excluded)
+		k.check(p == s.outdated, "an updated pod is deleted")
+		k.checkStart(s)
+	}
+}
+
+func (k *checker) rolledBack(to *template) {
+	k.saw("a rollback", true)
+	works := func(p *pod) bool { return p.template == to && k.available(p) }
+	k.check(to == k.byHash[k.stable] && count(k.cache.pods, works) > 0, "6: a rollback goes to a revision that is not known to work")
+	k.check(k.rollback && !k.wayBack && !k.cache.spec.paused && !k.steers && k.owner.Empty(), "6: a rollback that is not allowed")
+}
+
+// checkStart checks the write with which the update of a node starts.
+func (k *checker) checkStart(s *site) {
+	k.check(!k.halted && !k.unrecorded, "a node starts although the record is unreadable or was not written")
+	k.check(!k.cache.spec.paused, "6: a node starts during a pause")
+	k.check(s.node == nil || !s.node.held, "a node starts although the custom policy holds it")
+	repair := k.wayBack && (!k.available(s.outdated) || s.down())
+	k.check(repair || k.now < k.closes || k.now >= k.opens, "6: a node starts outside the window")
+	k.saw("a repair outside the window", k.now >= k.closes && k.now < k.opens)
+	risky := s.outdated != nil && s.node != nil && !repair && !k.broken(s, s.outdated)
+	if risky {
+		k.checkBudgets(s)
+	}
+	if !k.noRecord && !k.wayBack {
+		k.check(k.failed == nil, "4: a node starts although too many have failed")
+		left := count(k.sites, func(o *site) bool { return k.wanted(o) && o.updated == nil && !o.started })
+		k.check(!k.wanted(s) || left > k.partition.of(k.desired()), "3: a node starts beyond the partition")
+		k.checkTurn(s)
+	}
+	k.check(!risky || k.noRecord || k.maxFailed == 0 || count(k.sites, k.fails) < k.maxFailed, "4: a working pod is replaced while too many fail")
+	s.started, s.risked, k.touched = true, risky && k.wanted(s), with(k.touched, s.name)
+}
+
+// checkBudgets checks the start of a node that has something to lose.
+func (k *checker) checkBudgets(s *site) {
+	if k.surge && !k.wanted(s) { // as in Kubernetes, maxSurge does not protect a pod that gets no replacement
+		return
+	}
+	damaged := func(o *site) bool { return o.risked || k.damaged(o) }
+	uses, promise := damaged, "2: a briefly unready pod"
+	if !k.saw("a briefly unready pod", !k.available(s.outdated)) {
+		uses, promise = func(o *site) bool { return o.risked || k.unavailable(o) }, "1: an available pod"
+	}
+	used, nodes := count(k.sites, uses), count(k.sites, k.counted)
+	k.saw("a tainted node in the budget", count(k.sites, func(o *site) bool { return k.damaged(o) && o.down() && !k.wanted(o) }) > 0)
+	k.check(count(k.sites, damaged) < max(1, k.budget.of(k.desired())), promise+" is replaced while reached nodes fill the budget")
+	k.check(k.surge || used < max(1, k.budget.of(k.desired())), promise+" is deleted beyond maxUnavailable")
+	k.check(used < max(1, k.maxUnavailable.of(nodes)), promise+" is replaced beyond maxUnavailable of the policy")
+	k.check(!k.custom || used < customBudget, promise+" is replaced beyond the custom budget")
+	if k.saw("a start with perGroup", k.perZone > 0) {
+		inZone := func(o *site) bool { return o.node != nil && o.node.zone == s.node.zone && uses(o) }
+		k.check(count(k.sites, inZone) < k.perZone, promise+" is replaced beyond perGroup")
+	}
+}
+
+// checkTurn checks a start against the stages. The checker does not know which nodes a stage has chosen, so it counts them.
+func (k *checker) checkTurn(s *site) {
+	if k.passed == len(k.stages) || s.node == nil {
+		return
+	}
+	size := 0
+	for _, st := range k.stages[:k.passed+1] {
+		if s.inWave(st.wave) {
+			return
+		}
+		size = max(size, st.size.of(k.mostNodes))
+	}
+	if k.needsNoTurn(s) || size > 0 && slices.Contains(k.touched, s.name) {
+		return
+	}
+	k.victims = with(filter(k.victims, func(name string) bool { // a node with a stable pod again is unharmed
+		o := k.site(name)
+		if k.desired() > 0 && k.kept().mayStayOn(o.node) && !k.current.mayStayOn(o.node) { // it was a member while no node was eligible
+			return name == s.name
+		}
+		return (o.started || o.updated != nil || o.outdated == nil) && !k.downBefore(o)
+	}), s.name)
+	present := count(k.victims, func(name string) bool { n := k.site(name).node; return k.current.mayStayOn(n) || k.kept().mayStayOn(n) })
+	k.saw("a replaced canary", len(k.victims) > size)
+	k.check(present <= size, "3: a node starts before its turn")
+	k.check(k.passed > 0 || len(k.victims) <= 2*size, "2: the canary uses up more than twice its size")
+}
+
+func (k *checker) needsNoTurn(s *site) bool {
+	switch {
+	case s.outdated == nil:
+		return slices.Contains(k.touched, s.name) || s.is(notReady) && k.downBefore(s)
+	case !k.broken(s, s.outdated):
+		return false
+	}
+	return k.saw("a repair of a node", s.is(notReady)) ||
+		k.saw("a broken pod first", count(k.sites, func(o *site) bool { return o.started || k.damaged(o) }) == 0)
+}
+
+// awaitsRepair reports whether a pod keeps the node down. An update need not suspect a stable pod, or a ready one that was stable.
+func (k *checker) awaitsRepair(n *node) bool {
+	trusted := func(p *pod) bool { return p.hash == k.stable || p.ready && slices.Contains(k.onceStable, p.hash) }
+	return n.state != up && n.fault == up && count(k.cache.podsOn(n.name), trusted) == 0
+}
+
+// checkRepairs checks that the way back replaces unready pods first. As in Kubernetes, missing and excess pods precede any update.
+func (k *checker) checkRepairs() {
+	if !k.wayBack || k.cache.spec.paused || k.podWrites > count(k.sites, func(s *site) bool { return s.started }) {
+		return
+	}
+	for _, s := range k.sites {
+		if s.live == 1 && s.outdated != nil && !s.outdated.ready && k.current.mayStayOn(s.node) && !s.is(unreachable) && !s.node.held {
+			k.saw("a repair on the way back", true)
+			k.check(s.started, "6: an unready pod stays on the way back")
+		}
+	}
+}
