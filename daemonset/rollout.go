@@ -49,8 +49,18 @@ func (c *cluster) account() *Rollout {
 
 // sameMessage reports whether two accounts of one cluster agree in everything that their message depends on.
 func (r *Rollout) sameMessage(o *Rollout) bool {
-	return r.Phase == o.Phase && r.WayBack == o.WayBack && r.Stable == o.Stable && r.Approval == o.Approval && r.Failed == o.Failed &&
-		(r.Incomplete == 0) == (o.Incomplete == 0) && slices.Equal(r.NeedHelp, o.NeedHelp) && slices.Equal(r.LeftOut, o.LeftOut)
+	type basis struct {
+		phase                                           rollout.Phase
+		reason                                          rollout.Reason
+		stable, approval                                string
+		failed                                          int
+		wayBack, restart, updated, incomplete, outdated bool
+	}
+	of := func(r *Rollout) basis {
+		return basis{r.Phase, r.Reason, r.Stable, r.Approval, r.Failed, r.WayBack, r.NeedsRestart, r.Updated > 0, r.Incomplete > 0, r.Outdated > 0}
+	}
+	omitsLeftOut := len(r.NeedHelp) > 0 && r.Incomplete > 0
+	return of(r) == of(o) && slices.Equal(r.NeedHelp, o.NeedHelp) && (omitsLeftOut || slices.Equal(r.LeftOut, o.LeftOut))
 }
 
 // String returns the phase, the stage and the message in one line.

@@ -2,7 +2,6 @@ package daemonset
 
 import (
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -21,17 +20,27 @@ func (c *cluster) message(r *Rollout) (text string, stalled bool) {
 	} else {
 		stalled = true
 	}
-	switch {
-	case len(r.NeedHelp) > 0:
-		remedy := "Repair them, or delete their pods to retry. "
-		if c.keepsStable() && stalled { // the new pods would have the stable template
-			remedy = ""
-		}
-		text = "These nodes are down or lack a working pod: " + someNames(r.NeedHelp) + ". " + remedy + text
-	case len(r.LeftOut) > 0 && r.Incomplete == 0 && !stalled:
+	if len(r.LeftOut) > 0 && r.Incomplete == 0 && !stalled {
 		text += " Nodes that are left out: " + someNames(r.LeftOut) + "."
 	}
-	return text, stalled
+	return c.nodesMessage(r) + text, stalled
+}
+
+// nodesMessage names the nodes that keep the update from continuing. It never advises to delete a pod on a node that is down.
+// Such a node gets no new pod, and would leave the budget.
+func (c *cluster) nodesMessage(r *Rollout) string {
+	switch rules := &c.attempt.Rules; {
+	case r.Phase == rollout.Complete:
+	case len(r.NeedHelp) > 0:
+		text := "These nodes are down, or their pod fails or has crashed recently: " + someNames(r.NeedHelp) + ". "
+		if c.keepsStable() { // a deleted pod can return with the stable template
+			return text + "Repair them. "
+		}
+		return text + "Repair them. Delete a pod to retry only if its node is ready. "
+	case r.Reason == rollout.BudgetExhausted && len(r.LeftOut) > 0 && !rules.SkipDown && !rules.SkipIneligible:
+		return "These nodes can use up the budget: " + someNames(r.LeftOut) + ". If they are down, repair them or set skipDownNodes. "
+	}
+	return ""
 }
 
 // problemMessage returns what to do if the policy cannot apply; empty if it can.
@@ -40,8 +49,8 @@ func (c *cluster) problemMessage() string {
 	case InvalidPolicy:
 		return "No pod is deleted, because the rollout policy is invalid: " + c.policyErr.Error()
 	case UnreadableRecord:
-		return fmt.Sprintf("No node starts to update, because the rollout record is unreadable: %s. Upgrade this program, or remove the record: "+
-			"kubectl annotate --namespace %s controllerrevision/%s %s-",
+		return fmt.Sprintf("No node starts to update, because the rollout record is unreadable: %s. If a newer program wrote it, use that. "+
+			"Otherwise remove any old approval, and then the record: kubectl annotate --namespace %s controllerrevision/%s %s-",
 			plain.Clip(c.records.err.Error()), c.ds.ref.Namespace, c.records.unreadable.obj.Name, RecordAnnotation)
 	default:
 		return ""
@@ -72,21 +81,10 @@ func (c *cluster) failedMessage(r *Rollout) string {
 		return "Too many pods fail although their template was stable, so available pods stay."
 	}
 	text := "Too many updated pods fail."
-	if !c.canRetryWithPods(r) {
+	if r.NeedsRestart || c.keepsStable() {
 		text += " " + c.restart()
 	}
 	return text + " To return to the previous template, " + c.undo()
-}
-
-// canRetryWithPods reports whether the deletion of the failed pods tests the new template again on each failed node.
-func (c *cluster) canRetryWithPods(r *Rollout) bool {
-	failed, retried := c.attempt.Record.Failed, 0
-	for _, name := range r.NeedHelp {
-		_, hasFailed := slices.BinarySearch(failed, rollout.DigestOf(name))
-		n := c.index[name]
-		retried += toInt(hasFailed && n.obj != nil && !n.hasOutdatedPod())
-	}
-	return retried >= len(failed) && !c.keepsStable()
 }
 
 func (c *cluster) progressMessage(r *Rollout) string {
@@ -108,8 +106,17 @@ func (c *cluster) progressMessage(r *Rollout) string {
 	case Reason(rollout.OutsideWindow):
 		return "The update continues when the time window of the rollout policy opens."
 	default:
+		return c.updatingMessage(r)
 	}
-	if c.ds.surge {
+}
+
+func (c *cluster) updatingMessage(r *Rollout) string {
+	switch {
+	case r.WayBack && len(r.NeedHelp) > 0 && r.Outdated == 0:
+		return "No pod is outdated. If the template is the cause, correct it or return to an earlier revision."
+	case !r.WayBack && (len(r.NeedHelp) > 0 || r.Updated+r.Incomplete == 0):
+		return "The update is not complete. If the template is the cause, " + c.undo()
+	case c.ds.surge:
 		return "The outdated pods are replaced within maxSurge."
 	}
 	return "The outdated pods are replaced within maxUnavailable."

@@ -30,6 +30,8 @@ type Account struct {
 	Incomplete int `json:"incomplete"`        // nodes for which the update waits
 	Outdated   int `json:"outdated"`          // nodes on which the update has not started
 	Failed     int `json:"failed,omitempty"`  // failing nodes, and those that the record remembers
+	// NeedsRestart means that no new pod can clear a failed node, for example because it was removed.
+	NeedsRestart bool `json:"needsRestart,omitempty"`
 
 	LeftOut  []string `json:"leftOut,omitempty"`  // nodes without an available updated pod for which the update does not wait
 	NeedHelp []string `json:"needHelp,omitempty"` // nodes that fail, are down or get no pod, and are not left out
@@ -42,7 +44,7 @@ func (t *Totals) Account(in *Input) Account {
 		Reason: t.firstWait(), WayBack: a.IsWayBack(), Stages: len(a.Rules.Stages),
 		Members: t.nodes[isMember], Baked: t.nodes[isBaked], Updated: t.nodes[isUpdated], Incomplete: t.nodes[isIncomplete],
 		Outdated: t.progress.Outdated, Failed: len(a.Record.Failed) + t.nodes[failsNewly],
-		LeftOut: t.leftOut.sorted(), NeedHelp: t.needHelp.sorted(),
+		NeedsRestart: t.nodes[canRetry] < len(a.Record.Failed), LeftOut: t.leftOut.sorted(), NeedHelp: t.needHelp.sorted(),
 	}
 	if a.openStage() != nil {
 		account.Stage = a.Record.Passed + 1

@@ -15,7 +15,7 @@ import (
 func (t *Totals) Advance(in *Input, nodes iter.Seq[*NodeUpdate]) (Record, bool) {
 	t.readPace(in)
 	a := advance{Totals: t, in: in, all: nodes, next: in.Attempt.Record}
-	for _, rule := range [...]func(){a.promote, a.forgetEarly, a.choose, a.rememberFailures, a.pass} {
+	for _, rule := range [...]func(){a.forgetEarly, a.choose, a.rememberFailures, a.pass, a.promote} {
 		if rule(); !a.next.Equal(&in.Attempt.Record) {
 			return a.next, true
 		}
@@ -64,6 +64,11 @@ func digestsOf(nodes []*policyResult) []Digest {
 func (a *advance) promote() {
 	attempt, r := a.in.Attempt, &a.next
 	if attempt.isStable() || a.nodes[isOutdated] > 0 || 2*a.nodes[isUpdated] <= a.nodes[isCounted] {
+		return
+	}
+	// A stable revision needs no approval or partition, so a short outage of the waiting nodes would release them.
+	waits := attempt.openStage() != nil || a.pace.Partition > 0
+	if waits && a.nodes[isUnchanged] > 0 && !attempt.IsWayBack() {
 		return
 	}
 	r.Stable, r.Previous, r.Chosen = attempt.Hashes[0], r.Stable, nil

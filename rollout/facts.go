@@ -10,6 +10,7 @@ const (
 	isCounted    fact = iota // the node belongs to the majority that a stable revision needs
 	isUpdated                // the node works, and has an available updated pod and no other
 	isOutdated               // the node works and is eligible, but the update has not replaced its pod
+	isUnchanged              // the node is counted, and has no updated pod
 	isIncomplete             // the update waits for the node
 	isLeftOut                // the update is not complete on the node, and does not wait for it
 	isReached                // see nodeState.reached
@@ -21,6 +22,7 @@ const (
 	// Facts about the record.
 	failsNewly  // the node fails, and is not in Record.Failed
 	isRecovered // the node is in Record.Failed, and works again
+	canRetry    // the node is in Record.Failed, and its next pod tests the template again
 	isEarly     // the node is in Record.Early, and has no pod yet
 	isChosen    // the node is in Record.Chosen
 
@@ -52,16 +54,22 @@ func (s *nodeState) facts() facts {
 	complete, takesPart, counted := s.isComplete(), s.takesPart(), s.isCounted()
 	f.set(isCounted, counted)
 	f.set(isUpdated, complete && s.updated != nil)
-	f.set(isOutdated, s.works() && s.Eligible && (s.outdated != nil || s.Missing && !s.turn))
+	f.set(isOutdated, s.isOutdated())
+	f.set(isUnchanged, counted && s.updated == nil)
 	f.set(isIncomplete, takesPart && !complete)
 	f.set(isLeftOut, counted && !takesPart && !complete)
 	f.set(isReached, s.reached)
 	f.set(isDisrupted, s.reached && !complete && !s.lacksFirstPod())
+	f.set(isEarly, inSet(s.attempt.Record.Early, s.digest) && s.updated == nil && s.outdated == nil)
 	s.addFailureFacts(&f)
 	if stage := s.attempt.openStage(); stage != nil {
 		s.addStageFacts(&f, stage)
 	}
 	return f
+}
+
+func (s *nodeState) isOutdated() bool {
+	return s.works() && s.Eligible && (s.outdated != nil || s.Missing && !s.turn)
 }
 
 // isCounted includes nodes that are down without a pod, unless they are still joining the cluster.
@@ -80,7 +88,7 @@ func (s *nodeState) addFailureFacts(f *facts) {
 	f.set(needsHelp, failed || s.keepsFailingPod() || f.has(isIncomplete) && (s.outage != nil || !s.Eligible))
 	f.set(failsNewly, s.failing && !failed)
 	f.set(isRecovered, failed && f.has(isUpdated) && !s.failing)
-	f.set(isEarly, inSet(r.Early, s.digest) && s.updated == nil && s.outdated == nil)
+	f.set(canRetry, failed && s.Object != nil && s.outdated == nil)
 }
 
 // keepsFailingPod is false for a pod that has ended. A controller replaces it again and again, and the account would change each time.
