@@ -17,7 +17,7 @@ import (
 
 // outcome says what an update has done to the nodes that existed before it.
 type outcome struct {
-	broken    int // nodes that are gone, are down or have no ready pod
+	broken    int // nodes that are deleted, are down or have no ready pod
 	untouched int // nodes that have only the pod from before
 }
 
