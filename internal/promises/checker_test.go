@@ -139,13 +139,18 @@ func (k *checker) checkStable() {
 	behind := count(k.sites, func(s *site) bool { return s.works() && s.outdated != nil && k.current.mayStartOn(s.node) })
 	if k.account.Stable != k.stable {
 		k.check(k.account.Stable == hash && behind == 0 && 2*done > k.desired(), "3: a revision becomes stable without evidence")
+		waiting := count(k.sites, func(s *site) bool { return k.current.mayStayOn(s.node) && s.outdated != nil && s.updated == nil })
+		released := k.approved() && k.partition.of(k.desired()) == 0
+		k.check(waiting == 0 || released || slices.Contains(k.onceStable, hash), "3: an outage of the waiting nodes makes a revision stable")
 		if k.previous == hash {
 			k.stable = ""
 		}
 		k.stable, k.previous = hash, k.stable
 		k.previousUnknown = k.previousUnknown && slices.Contains(k.onceStable, hash)
 	}
-	k.check(k.stable == hash || !k.says("Complete") || 2*done <= len(k.sites), "6: a complete revision is not stable")
+	stopped := k.cache.spec.paused || k.now >= k.closes && k.now < k.opens || k.account.Failed > 0
+	restWaits := done < len(k.sites) && (stopped || k.account.Stage > 0 || k.partition.of(len(k.sites)) > 0)
+	k.check(k.stable == hash || !k.says("Complete") || 2*done <= len(k.sites) || restWaits, "6: a complete revision is not stable")
 	k.wayBack = hash == k.stable || hash == k.previous
 	if k.previousUnknown && hash != k.stable && slices.Contains(k.onceStable, hash) {
 		k.wayBack = k.account.WayBack
