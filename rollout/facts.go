@@ -27,7 +27,7 @@ const (
 	isChosen    // the node is in Record.Chosen
 
 	// Facts about the open stage.
-	isNew           // the node joined after the stage opened
+	isNew           // the node joined after the stage opened, or is missing, as a new node is in a stale cache
 	isNeeded        // a stage with a large enough number waits until the node is a member
 	isSpare         // the node can be chosen, and is not
 	isReachedSpare  // the same, and the node is not new and has or gets an updated pod anyway
@@ -97,7 +97,7 @@ func (s *nodeState) keepsFailingPod() bool {
 }
 
 func (s *nodeState) addStageFacts(f *facts, stage *Stage) {
-	f.set(isNew, s.Object != nil && s.Object.CreationTimestamp.After(s.attempt.Record.Opened))
+	f.set(isNew, s.Object == nil || s.Object.CreationTimestamp.After(s.attempt.Record.Opened))
 	if stage.Selector == nil {
 		s.addChoiceFacts(f)
 	}

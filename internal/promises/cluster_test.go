@@ -119,8 +119,8 @@ func (c *cluster) nextVersion() string {
 	return strconv.Itoa(c.version)
 }
 
-func (c *cluster) join(wave, pool string) *node {
-	return c.putNode(nil, node{
+func (c *cluster) join(wave, pool string) {
+	c.putNode(nil, node{
 		name: pick(c.dice, "k", "m", "n", "x") + c.nextVersion(), wave: wave, zone: pick(c.dice, "east", "west"), pool: pool,
 		created: c.now, since: c.now, machine: &machine{slow: c.chance(50)},
 	})
@@ -130,10 +130,9 @@ func (c *cluster) joinAny() {
 	c.join(pick(c.dice, "1", "2", "3"), pick(c.dice, "a", "a", "b"))
 }
 
-func (c *cluster) putNode(old *node, n node) *node {
+func (c *cluster) putNode(old *node, n node) {
 	n.object = n.render(c.nextVersion())
 	c.nodes = replace(c.nodes, old, &n)
-	return &n
 }
 
 func (c *cluster) changeNode(old *node, change func(*node)) {
@@ -151,7 +150,8 @@ func (c *cluster) putPod(old *pod, p pod) *pod {
 
 func (c *cluster) addPod(name, node, hash, generation string) *pod {
 	return c.putPod(nil, pod{
-		name: name, node: node, hash: hash, generation: generation, template: c.byHash[hash], created: c.now, since: c.now, process: &process{},
+		name: name, node: node, hash: hash, generation: generation, template: c.byHash[hash], created: c.now, since: c.now,
+		process: &process{unreadyUntil: longAgo},
 	})
 }
 
