@@ -188,6 +188,8 @@ func (k *checker) checkStages() {
 	k.check(claim >= k.passed, "5: a passed stage is open again")
 	for ; k.passed < claim; k.passed, k.opened = k.passed+1, k.now {
 		k.checkEvidence(k.stages[k.passed])
+		// If the user opens the stage again, the members that it has already replaced no longer count.
+		k.victims = filter(k.victims, func(name string) bool { return k.site(name).node != nil })
 	}
 }
 
