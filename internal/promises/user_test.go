@@ -129,7 +129,9 @@ func (u *user) settle() {
 	for _, n := range u.nodes {
 		u.repair(n)
 	}
-	works := func(n *node) bool { return n.fault == up && u.spec.template.mayStayOn(n) }
+	works := func(n *node) bool { // the update gets some time to repair a node
+		return n.fault == up && (n.state == up || u.now < never/2) && u.spec.template.mayStayOn(n)
+	}
 	if count(u.nodes, works) == 0 || u.growing && u.now/minute%4 == 0 {
 		u.join("2", cmp.Or(u.spec.template.pool, "a"))
 	}
