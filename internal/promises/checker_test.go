@@ -3,6 +3,8 @@ package promises_test
 import (
 	"slices"
 
+	appsv1 "k8s.io/api/apps/v1"
+
 	"github.com/daemonplan/daemonplan/daemonset"
 )
 
@@ -116,7 +118,7 @@ func (k *checker) followAttempt(revision daemonset.Revision) {
 	}
 }
 
-// guessStable accepts what a program can conclude without a record: a revision that was stable, or that of the oldest pod.
+// guessStable accepts what a program can conclude without a record: a revision that was stable or complete, or that of the oldest pod.
 func (k *checker) guessStable() {
 	claim := k.account.Stable
 	isOldest := func(p *pod) bool {
@@ -128,7 +130,9 @@ func (k *checker) guessStable() {
 			k.onceStable = with(k.onceStable, p.hash)
 		}
 	}
-	if claim == "" || slices.Contains(k.saved.onceStable, claim) || count(k.cache.pods, isOldest) > 0 {
+	wasComplete := func(c appsv1.DaemonSetCondition) bool { return c.Type == "Steered" && c.Reason == claim }
+	if claim == "" || slices.ContainsFunc(k.cache.spec.object.Status.Conditions, wasComplete) ||
+		slices.Contains(k.saved.onceStable, claim) || count(k.cache.pods, isOldest) > 0 {
 		k.stable = claim
 	}
 }
