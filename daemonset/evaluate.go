@@ -62,7 +62,8 @@ func (c *cluster) evaluateChanged() {
 		if n.outcome.wait != nil { // the wait can depend on the time of the plan
 			c.markChanged(n)
 		}
-		c.timers.set(n, c.timerOf(n))
+		timer := c.timerOf(n)
+		c.timers.set(n, &timer)
 		unused = unused || n.unused()
 	}
 	clear(changed[len(c.changed):])
@@ -79,9 +80,9 @@ func (c *cluster) setTime(s ControllerState) {
 	if now.Before(c.now) {
 		c.markAllChanged()
 	} else if !c.timers.next.first().After(now) {
-		for _, n := range c.timers.nodes {
-			if !n.timer.first().After(now) {
-				c.markChanged(n)
+		for _, t := range c.timers.running {
+			if !t.first().After(now) {
+				c.markChanged(t.node)
 			}
 		}
 	}

@@ -1,6 +1,9 @@
 package daemonset
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // timer says when the outcome of a node changes by itself. Zero means never.
 type timer struct {
@@ -15,27 +18,37 @@ func (t timer) and(o timer) timer {
 	return timer{earlier(t.change, o.change), earlier(t.recheck, o.recheck), earlier(t.broken, o.broken)}
 }
 
-// timers contains the nodes with a timer, so that a plan need not visit the others.
+// timers contains the timers that are not zero, so that a plan need not visit the other nodes.
 type timers struct {
-	nodes []*node // each node knows its index
-	next  timer   // the earliest times of the nodes, after refresh
-	stale bool    // whether next can be too early
+	running []nodeTimer // each node knows its position
+	next    timer       // the earliest times, after refresh
+	stale   bool        // whether next can be too early
 }
 
-func (t *timers) set(n *node, to timer) {
-	old := n.timer
+type nodeTimer struct {
+	timer
+	node *node
+}
+
+func (t *timers) set(n *node, to *timer) {
+	if n.timerPosition > 0 {
+		t.remove(n, to)
+	}
+	if !to.change.IsZero() || !to.recheck.IsZero() {
+		t.running = append(t.running, nodeTimer{*to, n})
+		n.timerPosition, t.next = len(t.running), t.next.and(*to)
+	}
+}
+
+// remove removes the timer of a node, before it gets the given one.
+func (t *timers) remove(n *node, to *timer) {
+	old, last := &t.running[n.timerPosition-1], len(t.running)-1
 	moves := func(from, to, next time.Time) bool { return !from.IsZero() && from.Equal(next) && !from.Equal(to) }
 	t.stale = t.stale || moves(old.change, to.change, t.next.change) || moves(old.recheck, to.recheck, t.next.recheck) ||
 		moves(old.broken, to.broken, t.next.broken)
-	n.timer, t.next = to, t.next.and(to)
-	switch had, has := !old.first().IsZero(), !to.first().IsZero(); {
-	case has && !had:
-		n.timerIndex, t.nodes = len(t.nodes), append(t.nodes, n)
-	case had && !has:
-		last := t.nodes[len(t.nodes)-1]
-		last.timerIndex, t.nodes[n.timerIndex] = n.timerIndex, last
-		t.nodes = t.nodes[:len(t.nodes)-1]
-	}
+	*old = t.running[last]
+	old.node.timerPosition = n.timerPosition
+	n.timerPosition, t.running = 0, slices.Delete(t.running, last, last+1)
 }
 
 func (t *timers) refresh() {
@@ -43,13 +56,27 @@ func (t *timers) refresh() {
 		return
 	}
 	t.next, t.stale = timer{}, false
-	for _, n := range t.nodes {
-		t.next = t.next.and(n.timer)
+	for i := range t.running {
+		t.next = t.next.and(t.running[i].timer)
 	}
 }
 
 // timerOf returns when a pod becomes available or broken, a backoff ends, or the terms of the policy change.
 func (e *evaluator) timerOf(n *node) timer {
+	var t timer
+	if e.rollout.Attempt != nil {
+		t = e.policyTimer(n)
+	}
+	if n.outcome.wait != nil {
+		t.change = earlier(t.change, n.outcome.wait.until)
+	}
+	for i := range n.pods {
+		t.change = earlier(t.change, n.pods[i].availableAt)
+	}
+	return t
+}
+
+func (e *evaluator) policyTimer(n *node) timer {
 	u := &n.outcome.update
 	t := timer{change: u.Terms().Until, recheck: u.Recheck()}
 	if !t.change.After(e.now) { // a policy can return any time
@@ -62,12 +89,6 @@ func (e *evaluator) timerOf(n *node) timer {
 		t.broken = t.recheck
 	case e.attempt.Rules.MaxFailed != nil: // the recheck can stop or continue the update
 		t = timer{change: t.first()}
-	}
-	if n.outcome.wait != nil {
-		t.change = earlier(t.change, n.outcome.wait.until)
-	}
-	for i := range n.pods {
-		t.change = earlier(t.change, n.pods[i].availableAt)
 	}
 	return t
 }
