@@ -120,6 +120,16 @@ func pruneNulls(value any) {
 	}
 }
 
+// sameBytes compares the data of revisions as an API server writes it. White space and escapes depend on the format of a dump.
+func sameBytes(a, b json.RawMessage) bool {
+	if bytes.Equal(a, b) {
+		return true
+	}
+	compactA, errA := json.Marshal(a)
+	compactB, errB := json.Marshal(b)
+	return errA == nil && errB == nil && bytes.Equal(compactA, compactB)
+}
+
 // templateMatcher compares the templates of revisions with one template, by value.
 type templateMatcher struct {
 	template *corev1.PodTemplateSpec
