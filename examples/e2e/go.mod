@@ -3,12 +3,12 @@ module github.com/daemonplan/daemonplan/examples/e2e
 go 1.26.0
 
 require (
-	github.com/daemonplan/daemonplan v0.0.0-20261225024205-eb037d432287
-	github.com/daemonplan/daemonplan/clusterapi/clientgo v0.0.0-20261225024205-eb037d432287
-	github.com/daemonplan/daemonplan/clusterapi/controllerruntime v0.0.0-20261225024205-eb037d432287
-	github.com/daemonplan/daemonplan/examples/controller v0.0.0-20261225024205-eb037d432287
-	github.com/daemonplan/daemonplan/examples/operator v0.0.0-20261225024205-eb037d432287
-	github.com/daemonplan/daemonplan/examples/steer v0.0.0-20261225024205-eb037d432287
+	github.com/daemonplan/daemonplan v0.0.0-20261225025020-acdf829a9d18
+	github.com/daemonplan/daemonplan/clusterapi/clientgo v0.0.0-20261225025020-acdf829a9d18
+	github.com/daemonplan/daemonplan/clusterapi/controllerruntime v0.0.0-20261225025020-acdf829a9d18
+	github.com/daemonplan/daemonplan/examples/controller v0.0.0-20261225025020-acdf829a9d18
+	github.com/daemonplan/daemonplan/examples/operator v0.0.0-20261225025020-acdf829a9d18
+	github.com/daemonplan/daemonplan/examples/steer v0.0.0-20261225025020-acdf829a9d18
 	github.com/go-logr/logr v1.4.3
 	github.com/spf13/pflag v1.0.10
 	github.com/stretchr/testify v1.12.1
