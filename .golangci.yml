@@ -91,6 +91,7 @@ linters:
             - "**/daemonset/**/*.go"
             - "**/clusterapi/trim/*.go"
             - "!**/plantest/*.go" # serves users' tests
+            - "!**/dump/*.go" # reads files
             - "!$test"
           deny:
             - {pkg: context, desc: planning does no I/O}
@@ -143,9 +144,9 @@ linters:
             - "!**/examples/operator/**"
             - "!**/examples/upstream/**"
           deny:
-            - {pkg: k8s.io/utils, desc: would be a fifth direct dependency}
-            - {pkg: k8s.io/klog, desc: would be a fifth direct dependency}
-            - {pkg: sigs.k8s.io, desc: would be a fifth direct dependency}
+            - {pkg: k8s.io/utils, desc: would be a sixth direct dependency}
+            - {pkg: k8s.io/klog, desc: would be a sixth direct dependency}
+            - {pkg: sigs.k8s.io, desc: would be a sixth direct dependency}
             - {pkg: sort, desc: use slices}
 
     forbidigo:

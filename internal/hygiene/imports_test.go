@@ -15,7 +15,7 @@ var imports = map[string][]string{
 	"placement":                    {"placement/internal/text"},
 	"placement/fit":                {"placement", "placement/internal/text"},
 	"rollout":                      nil,
-	"rollout/policy":               {"placement", "rollout"},
+	"rollout/policy":               {"placement", "rollout", "internal/yamltext"},
 	"backoff":                      nil,
 	"expectations":                 nil,
 	"daemonset/internal/plain":     nil,
@@ -28,7 +28,8 @@ var imports = map[string][]string{
 	"daemonset/status":             {"daemonset", "daemonset/steer", "daemonset/internal/inspect", "daemonset/internal/plain", "rollout", "backoff"},
 	"daemonset/simulate":           {"daemonset", "daemonset/internal/plain", "daemonset/steer", "placement", "placement/fit", "rollout", "backoff", "expectations", "internal/lifecycle"},
 	"daemonset/steer":              {"daemonset", "daemonset/internal/condition", "rollout", "rollout/policy"},
-	"daemonset/plantest":           {"daemonset"},
+	"daemonset/dump":               {"daemonset", "internal/yamltext"},
+	"daemonset/plantest":           {"daemonset", "daemonset/dump"},
 	"clusterapi":                   {"daemonset", "daemonset/events", "backoff", "expectations"}, // without placement and rollout, because it makes no decisions
 	"clusterapi/trim":              {"placement"},
 	"clusterapi/contract":          {"clusterapi", "daemonset", "placement"},
@@ -79,7 +80,7 @@ func TestRequirements(t *testing.T) {
 		}
 	}
 	require.ElementsMatch(t, []string{
-		"github.com/google/go-cmp", "github.com/stretchr/testify", "k8s.io/api", "k8s.io/apimachinery",
+		"github.com/google/go-cmp", "github.com/stretchr/testify", "go.yaml.in/yaml/v3", "k8s.io/api", "k8s.io/apimachinery",
 	}, direct, "code that needs more belongs in a module of its own")
 	require.Empty(t, mod.Replace)
 }

@@ -5,14 +5,14 @@ import (
 	"strings"
 	"time"
 
-	"github.com/daemonplan/daemonplan/examples/dsplan/internal/dump"
+	"github.com/daemonplan/daemonplan/daemonset/dump"
 )
 
 // maxHeartbeatAge is far above the five minutes between two reports of a kubelet.
 const maxHeartbeatAge = time.Hour
 
 // check warns if a snapshot is incomplete or from another time than the plans. The name is for messages.
-func (r *run) check(s *dump.Snapshot, name string) {
+func (r *run) check(s *dump.Cluster, name string) {
 	if s.Err() != nil {
 		return // the DaemonSets have the same error
 	}
@@ -23,7 +23,7 @@ func (r *run) check(s *dump.Snapshot, name string) {
 	case len(s.Nodes()) == 0:
 		r.warn(name + ": has no Nodes, so the DaemonSets need no pods")
 	}
-	heartbeat := s.LastHeartbeat()
+	heartbeat := s.Time()
 	if age := r.now.Sub(heartbeat).Abs(); !heartbeat.IsZero() && age > maxHeartbeatAge {
 		r.warn(fmt.Sprintf("%s: the last node heartbeat is from %s, %s from the planning time; set that time with -now",
 			name, heartbeat.UTC().Format(time.RFC3339), roughly(age)))

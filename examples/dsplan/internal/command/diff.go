@@ -8,8 +8,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/diff"
-
-	"github.com/daemonplan/daemonplan/examples/dsplan/internal/dump"
+	"github.com/daemonplan/daemonplan/daemonset/dump"
 )
 
 func runDiff(r *run, args []string) error {
@@ -36,7 +35,7 @@ func runDiff(r *run, args []string) error {
 	return nil
 }
 
-func (r *run) compareAll(before, after *dump.Snapshot, with string, maxNames int) {
+func (r *run) compareAll(before, after *dump.Cluster, with string, maxNames int) {
 	r.check(before, "the dump")
 	var comparisons []comparison
 	if after.HasOnlyDaemonSets() {
@@ -66,7 +65,7 @@ type comparison struct {
 }
 
 // compareWithManifests applies each manifest to the DaemonSet of the same name in the dump.
-func compareWithManifests(snapshot, manifests *dump.Snapshot) []comparison {
+func compareWithManifests(snapshot, manifests *dump.Cluster) []comparison {
 	existing := snapshot.DaemonSets()
 	return each(manifests.DaemonSets(), func(manifest dump.DaemonSet) comparison {
 		before := find(existing, nameOf(manifest))
@@ -84,7 +83,7 @@ func compareWithManifests(snapshot, manifests *dump.Snapshot) []comparison {
 	})
 }
 
-func compareDumps(before, after *dump.Snapshot) []comparison {
+func compareDumps(before, after *dump.Cluster) []comparison {
 	old, changed := before.DaemonSets(), after.DaemonSets()
 	names := each(append(slices.Clone(old), changed...), nameOf)
 	slices.Sort(names)

@@ -7,9 +7,8 @@ import (
 	"strings"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/dump"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
-
-	"github.com/daemonplan/daemonplan/examples/dsplan/internal/dump"
 )
 
 // planned is the plan for a DaemonSet, or the error that prevents it.

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/daemonplan/daemonplan/examples/dsplan/internal/dump"
+	"github.com/daemonplan/daemonplan/daemonset/dump"
 )
 
 // run is one execution of dsplan.
@@ -60,8 +60,8 @@ func (r *run) show(activity string) {
 }
 
 // read reads files into one snapshot. It reports every file that cannot be read, and then returns nil.
-func (r *run) read(files ...string) *dump.Snapshot {
-	snapshot, complete := &dump.Snapshot{}, true
+func (r *run) read(files ...string) *dump.Cluster {
+	snapshot, complete := &dump.Cluster{}, true
 	for _, file := range files {
 		err := r.open(file, func(in io.Reader) error { return snapshot.Read(displayName(file), in) })
 		if err != nil {
@@ -114,12 +114,12 @@ func (r *run) readDaemonSets(files []string) []dump.DaemonSet {
 }
 
 // selected returns the DaemonSets that the flag -ds selects.
-func (r *run) selected(s *dump.Snapshot) []dump.DaemonSet {
+func (r *run) selected(s *dump.Cluster) []dump.DaemonSet {
 	return slices.DeleteFunc(s.DaemonSets(), func(ds dump.DaemonSet) bool { return !r.selects(nameOf(ds)) })
 }
 
 // reportEmpty reports a snapshot without selected DaemonSets. An invalid object could be the missing one.
-func (r *run) reportEmpty(s *dump.Snapshot, name string) {
+func (r *run) reportEmpty(s *dump.Cluster, name string) {
 	err := s.Err()
 	switch {
 	case r.daemonSet != "":

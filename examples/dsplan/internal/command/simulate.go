@@ -8,10 +8,10 @@ import (
 	"os/signal"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/dump"
 	"github.com/daemonplan/daemonplan/daemonset/simulate"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
 
-	"github.com/daemonplan/daemonplan/examples/dsplan/internal/dump"
 	"github.com/daemonplan/daemonplan/examples/dsplan/internal/picture"
 )
 

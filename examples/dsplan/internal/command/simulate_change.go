@@ -7,9 +7,8 @@ import (
 	"strings"
 
 	"github.com/daemonplan/daemonplan/daemonset/diff"
+	"github.com/daemonplan/daemonplan/daemonset/dump"
 	corev1 "k8s.io/api/core/v1"
-
-	"github.com/daemonplan/daemonplan/examples/dsplan/internal/dump"
 )
 
 // change describes how DaemonSets change before they are simulated.

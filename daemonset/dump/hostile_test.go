@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/daemonplan/daemonplan/examples/dsplan/internal/dump"
+	"github.com/daemonplan/daemonplan/daemonset/dump"
 )
 
 // billionLaughs returns aliases of aliases, which expand to billions of values.
@@ -69,7 +69,7 @@ func TestHostileFiles(t *testing.T) {
 			var before, after runtime.MemStats
 			runtime.ReadMemStats(&before)
 			start := time.Now()
-			err := (&dump.Snapshot{}).Read("dump", strings.NewReader(tt.give))
+			err := (&dump.Cluster{}).Read("dump", strings.NewReader(tt.give))
 			runtime.ReadMemStats(&after)
 			require.ErrorContains(t, err, tt.want, tt.why)
 			assert.Less(t, len(err.Error()), 300, "the message does not repeat the file")
@@ -97,7 +97,7 @@ func TestHarmlessAliases(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			s := &dump.Snapshot{}
+			s := &dump.Cluster{}
 			require.NoError(t, s.Read("dump", strings.NewReader(daemonSetJSON+"\n---\n"+tt.give)), tt.why)
 			require.Len(t, s.DaemonSets(), 1)
 			require.NoError(t, s.DaemonSets()[0].Err)

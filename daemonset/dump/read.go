@@ -10,29 +10,25 @@ import (
 	"iter"
 	"strconv"
 	"strings"
+
+	"github.com/daemonplan/daemonplan/internal/yamltext"
 )
 
-// Read adds the objects of one YAML or JSON file. Each document of the file is an object or a list. Read keeps the fields
-// of DaemonSets, Nodes, Pods and ControllerRevisions that commands read, and ignores all other objects. Messages contain
-// the name of the file.
-//
-// If a document cannot be read, Read returns a *SyntaxError. Callers must not plan with the incomplete Snapshot, because the
-// plan would create the missing pods again. If only one object is invalid, DaemonSet.Err reports it for each DaemonSet whose
-// plan needs the object.
-func (s *Snapshot) Read(file string, r io.Reader) error {
-	text, err := io.ReadAll(r)
-	if err != nil {
-		return fmt.Errorf("%s: %w", file, err)
-	}
-	if bytes.HasPrefix(text, []byte("\x1f\x8b")) {
-		return &SyntaxError{File: file, Document: 1, Err: errors.New("is compressed; unpack it first: gzip -dc FILE | dsplan plan -f -")}
-	}
-	text = normalize(text)
+// source describes a file.
+type source struct {
+	name    string // for messages
+	implied header // of objects without a kind; zero if the name of the file implies none
+}
+
+// readText adds the objects of a YAML or JSON text. It may overwrite the text. The error is a *SyntaxError.
+func (c *Cluster) readText(src source, text []byte) error {
+	file := src.name
+	text = yamltext.Normalize(text)
 	line, counted := 0, 0
 	for doc := range documents(text) {
 		line += bytes.Count(text[counted:doc.offset], []byte("\n"))
 		counted = doc.offset
-		if err := s.addText(doc.text, line, Place{File: file, Document: doc.number}); err != nil {
+		if err := c.addText(doc.text, line, Place{File: file, Document: doc.number}); err != nil {
 			return &SyntaxError{File: file, Document: doc.number, Err: err}
 		}
 	}
@@ -41,8 +37,8 @@ func (s *Snapshot) Read(file string, r io.Reader) error {
 
 // Lines iterates over a file with one snapshot per line, as a JSON object or list. It skips blank lines. An invalid line
 // yields a *SyntaxError, and Lines continues with the next line. It stops after an error of the reader.
-func Lines(file string, r io.Reader) iter.Seq2[*Snapshot, error] {
-	return func(yield func(*Snapshot, error) bool) {
+func Lines(file string, r io.Reader) iter.Seq2[*Cluster, error] {
+	return func(yield func(*Cluster, error) bool) {
 		reader := bufio.NewReaderSize(r, 1<<16)
 		at := Place{File: file}
 		for line := 0; ; line++ {
@@ -66,19 +62,19 @@ func Lines(file string, r io.Reader) iter.Seq2[*Snapshot, error] {
 	}
 }
 
-func readLine(text []byte, line int, at Place) (*Snapshot, error) {
-	s := &Snapshot{}
+func readLine(text []byte, line int, at Place) (*Cluster, error) {
+	c := &Cluster{}
 	err := errNoObject
 	if isObject(text) {
 		err = checkJSON(text, line)
 	}
 	if err == nil {
-		err = s.addDocument(text, at)
+		err = c.addDocument(text, at)
 	}
 	if err != nil {
 		return nil, &SyntaxError{File: at.File, Document: at.Document, Err: err}
 	}
-	return s, nil
+	return c, nil
 }
 
 // otherBreaks contains characters that only YAML treats as line breaks. kubectl writes them into quoted strings, and indents
@@ -103,16 +99,16 @@ func hidesLine(text []byte) bool {
 }
 
 // addText adds the objects of a JSON or YAML document that begins after the given number of lines.
-func (s *Snapshot) addText(text []byte, line int, at Place) error {
+func (c *Cluster) addText(text []byte, line int, at Place) error {
 	start := contentStart(text)
 	if !looksLikeJSON(text[start:]) {
-		return s.addYAML(text, line, at)
+		return c.addYAML(text, line, at)
 	}
 	line += bytes.Count(text[:start], []byte("\n"))
 	if err := checkJSON(text[start:], line); err != nil {
 		return err
 	}
-	return s.addDocument(text[start:], at)
+	return c.addDocument(text[start:], at)
 }
 
 // checkJSON returns an error with the line and column of the first mistake. The text begins after the given number of
@@ -123,8 +119,8 @@ func checkJSON(text []byte, line int) error {
 	}
 	var raw json.RawMessage
 	err := json.Unmarshal(text, &raw)
-	syntax, ok := errors.AsType[*json.SyntaxError](err)
-	if !ok {
+	var syntax *json.SyntaxError
+	if !errors.As(err, &syntax) {
 		return err
 	}
 	before := text[:min(max(0, int(syntax.Offset)-1), len(text))]

@@ -40,7 +40,7 @@ type knownObject struct {
 }
 
 // addDocument adds an object or the items of a list. An error concerns the whole document.
-func (s *Snapshot) addDocument(object []byte, at Place) error {
+func (c *Cluster) addDocument(object []byte, at Place) error {
 	if isNull(object) {
 		return nil
 	}
@@ -48,20 +48,20 @@ func (s *Snapshot) addDocument(object []byte, at Place) error {
 	if err != nil {
 		return err
 	}
-	return s.add(object, h, at)
+	return c.add(object, h, at)
 }
 
-func (s *Snapshot) add(object []byte, h header, at Place) error {
+func (c *Cluster) add(object []byte, h header, at Place) error {
 	if inherited, ok := h.itemHeader(); ok {
-		return s.addItems(h.items, inherited, at)
+		return c.addItems(h.items, inherited, at)
 	}
 	if h.isNeeded() {
-		s.addObject(object, h, at)
+		c.addObject(object, h, at)
 	}
 	return nil
 }
 
-func (s *Snapshot) addItems(items []byte, inherited header, at Place) error {
+func (c *Cluster) addItems(items []byte, inherited header, at Place) error {
 	prefix := "items"
 	if at.Item != "" {
 		prefix = at.Item + ".items"
@@ -74,27 +74,27 @@ func (s *Snapshot) addItems(items []byte, inherited header, at Place) error {
 	}
 	for i, item := range elements(items) {
 		at.Item = fmt.Sprintf("%s[%d]", prefix, i)
-		if err := s.addItem(item, inherited, at); err != nil {
+		if err := c.addItem(item, inherited, at); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (s *Snapshot) addItem(item []byte, inherited header, at Place) error {
+func (c *Cluster) addItem(item []byte, inherited header, at Place) error {
 	if isNull(item) {
 		return nil
 	}
 	h, err := readHeader(item, inherited)
 	if err == nil {
-		return s.add(item, h, at)
+		return c.add(item, h, at)
 	}
-	s.invalid = append(s.invalid, &ObjectError{Place: at, Err: err})
+	c.invalid = append(c.invalid, &ObjectError{Place: at, Err: err})
 	return nil
 }
 
 // addObject adds an object of a kind that plans need, or the error that makes it invalid.
-func (s *Snapshot) addObject(text []byte, h header, at Place) {
+func (c *Cluster) addObject(text []byte, h header, at Place) {
 	id := readIdentity(h)
 	var err error
 	switch {
@@ -103,10 +103,10 @@ func (s *Snapshot) addObject(text []byte, h header, at Place) {
 	case h.group() == oldGroup:
 		err = errOldGroup
 	default:
-		err = s.decode(text, id, at)
+		err = c.decode(text, id, at)
 	}
 	if err != nil {
-		s.invalid = append(s.invalid, &ObjectError{Place: at, Kind: id.kind, Namespace: id.namespace, Name: id.name, Err: err})
+		c.invalid = append(c.invalid, &ObjectError{Place: at, Kind: id.kind, Namespace: id.namespace, Name: id.name, Err: err})
 	}
 }
 
@@ -132,7 +132,7 @@ func readIdentity(h header) identity {
 
 // decode converts an object to its type and stores it. An object can be in several files. If its copies differ, decode returns
 // an error, because the files are not from the same time.
-func (s *Snapshot) decode(text []byte, id identity, at Place) error {
+func (c *Cluster) decode(text []byte, id identity, at Place) error {
 	obj := newObject(id.kind)
 	if err := kjson.Unmarshal(text, obj); err != nil {
 		return err
@@ -143,14 +143,14 @@ func (s *Snapshot) decode(text []byte, id identity, at Place) error {
 	if revision, ok := obj.(*appsv1.ControllerRevision); ok {
 		normalizeJSON(&revision.Data)
 	}
-	if first, ok := s.known[id]; ok {
+	if first, ok := c.known[id]; ok {
 		if equality.Semantic.DeepEqual(first.object, obj) {
 			return nil
 		}
 		return fmt.Errorf("differs from the one in %s", first.place)
 	}
-	s.store(obj)
-	s.known[id] = knownObject{object: obj, place: at}
+	c.store(obj)
+	c.known[id] = knownObject{object: obj, place: at}
 	return nil
 }
 
@@ -180,20 +180,20 @@ func newObject(kind string) object {
 	return &appsv1.ControllerRevision{}
 }
 
-func (s *Snapshot) store(obj object) {
-	if s.known == nil {
-		s.known = map[identity]knownObject{}
-		s.pods = map[string][]*corev1.Pod{}
-		s.revisions = map[string][]*appsv1.ControllerRevision{}
+func (c *Cluster) store(obj object) {
+	if c.known == nil {
+		c.known = map[identity]knownObject{}
+		c.pods = map[string][]*corev1.Pod{}
+		c.revisions = map[string][]*appsv1.ControllerRevision{}
 	}
 	switch obj := obj.(type) {
 	case *appsv1.DaemonSet:
-		s.daemonSets = append(s.daemonSets, obj)
+		c.daemonSets = append(c.daemonSets, obj)
 	case *corev1.Node:
-		s.nodes = append(s.nodes, obj)
+		c.nodes = append(c.nodes, obj)
 	case *corev1.Pod:
-		s.pods[obj.Namespace] = append(s.pods[obj.Namespace], obj)
+		c.pods[obj.Namespace] = append(c.pods[obj.Namespace], obj)
 	case *appsv1.ControllerRevision:
-		s.revisions[obj.Namespace] = append(s.revisions[obj.Namespace], obj)
+		c.revisions[obj.Namespace] = append(c.revisions[obj.Namespace], obj)
 	}
 }

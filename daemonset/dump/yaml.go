@@ -22,19 +22,19 @@ var (
 )
 
 // addYAML adds the objects of a YAML document that begins after the given number of lines.
-func (s *Snapshot) addYAML(text []byte, line int, at Place) error {
+func (c *Cluster) addYAML(text []byte, line int, at Place) error {
 	if hidesLine(text) {
 		return errOtherBreak
 	}
 	var listErr error
 	if parts := splitList(text); len(parts.items) > 0 {
-		invalid := len(s.invalid)
-		if listErr = s.addParts(text, parts, line, at); listErr == nil {
+		invalid := len(c.invalid)
+		if listErr = c.addParts(text, parts, line, at); listErr == nil {
 			return nil
 		}
 		// The whole document may still be valid, because an item can contain an alias of another item. Objects that were
 		// added already are ignored.
-		s.invalid = s.invalid[:invalid]
+		c.invalid = c.invalid[:invalid]
 	}
 	object, err := toJSON(text)
 	switch {
@@ -43,11 +43,11 @@ func (s *Snapshot) addYAML(text []byte, line int, at Place) error {
 	case err != nil:
 		return errors.New(shiftLine(err.Error(), line))
 	}
-	return s.addDocument(object, at)
+	return c.addDocument(object, at)
 }
 
 // addParts adds the items of a list one by one, because this takes much less memory than the whole list.
-func (s *Snapshot) addParts(text []byte, parts listParts, line int, at Place) error {
+func (c *Cluster) addParts(text []byte, parts listParts, line int, at Place) error {
 	frame, err := parts.frameToJSON()
 	if err != nil {
 		return err
@@ -67,7 +67,7 @@ func (s *Snapshot) addParts(text []byte, parts listParts, line int, at Place) er
 			line += bytes.Count(text[:offsetIn(text, item)], []byte("\n"))
 			return fmt.Errorf("%s: %s", at.Item, shiftLine(err.Error(), line))
 		}
-		if err := s.addItem(object, inherited, at); err != nil {
+		if err := c.addItem(object, inherited, at); err != nil {
 			return err
 		}
 	}

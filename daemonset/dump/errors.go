@@ -56,8 +56,8 @@ func (e *ObjectError) Error() string {
 	if e.Name != "" {
 		text += e.Name + ": "
 	}
-	mismatch, ok := errors.AsType[*json.UnmarshalTypeError](e.Err)
-	if ok && mismatch.Field != "" {
+	var mismatch *json.UnmarshalTypeError
+	if errors.As(e.Err, &mismatch) && mismatch.Field != "" {
 		return text + fmt.Sprintf("%s: %s where %s belongs", mismatch.Field, mismatch.Value, mismatch.Type)
 	}
 	return text + e.Err.Error()

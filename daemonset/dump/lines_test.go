@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/daemonplan/daemonplan/examples/dsplan/internal/dump"
+	"github.com/daemonplan/daemonplan/daemonset/dump"
 )
 
 var errBroken = errors.New("broken")

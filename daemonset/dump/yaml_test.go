@@ -13,14 +13,14 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	kjson "k8s.io/apimachinery/pkg/runtime/serializer/json"
 
-	"github.com/daemonplan/daemonplan/examples/dsplan/internal/dump"
+	"github.com/daemonplan/daemonplan/daemonset/dump"
 )
 
 func TestListToJSON(t *testing.T) {
-	cases, err := filepath.Glob("../../testdata/cases/*.yaml")
+	cases, err := filepath.Glob("../../examples/dsplan/testdata/cases/*.yaml")
 	require.NoError(t, err)
 	require.NotEmpty(t, cases)
-	for _, name := range append(cases, "../../testdata/fleet.yaml") {
+	for _, name := range append(cases, "../../examples/dsplan/testdata/fleet.yaml") {
 		text, err := os.ReadFile(name)
 		require.NoError(t, err)
 		got, ok := dump.ListToJSON(text)
@@ -80,7 +80,7 @@ func TestListToJSONOnlyWhereItIsSafe(t *testing.T) {
 
 // TestAliasOfAnotherItem checks that errors are reported once, although the items before the alias are read twice.
 func TestAliasOfAnotherItem(t *testing.T) {
-	s := &dump.Snapshot{}
+	s := &dump.Cluster{}
 	text := "apiVersion: v1\nkind: List\nitems:\n" + items(daemonSetYAML, "kind: Pod\n", podYAML) + "- apiVersion: v1\n  kind: Node\n  metadata: &a {name: node-a}\n- {apiVersion: v1, kind: Node, metadata: *a}\n"
 	require.NoError(t, s.Read("f", strings.NewReader(text)))
 	require.EqualError(t, s.Err(), "f: document 1: items[1]: has no apiVersion")
@@ -121,7 +121,7 @@ func TestLineBreaksOfYAML(t *testing.T) {
 		ds.Name, ds.Spec.Template.Annotations = "agent", map[string]string{"note": value}
 		var text strings.Builder
 		require.NoError(t, printer.Encode(ds, &text))
-		var s dump.Snapshot
+		var s dump.Cluster
 		require.NoError(t, s.Read("file", strings.NewReader(text.String())), "%q", text.String())
 		require.Equal(t, ds.Spec.Template, s.DaemonSets()[0].Objects.DaemonSet.Spec.Template)
 	}

@@ -2,9 +2,7 @@ package dump
 
 import (
 	"bytes"
-	"encoding/binary"
 	"iter"
-	"unicode/utf16"
 )
 
 // document is a part of a file.
@@ -121,27 +119,4 @@ func contentStart(text []byte) int {
 		}
 	}
 	return at
-}
-
-// normalize converts a file to UTF-8 with line feeds and without a byte order mark, because Windows shells write UTF-16.
-func normalize(file []byte) []byte {
-	if text, ok := bytes.CutPrefix(file, []byte("\xff\xfe")); ok {
-		file = fromUTF16(text, binary.LittleEndian)
-	} else if text, ok := bytes.CutPrefix(file, []byte("\xfe\xff")); ok {
-		file = fromUTF16(text, binary.BigEndian)
-	}
-	file = bytes.TrimPrefix(file, []byte("\ufeff"))
-	if bytes.IndexByte(file, '\r') < 0 {
-		return file
-	}
-	file = bytes.ReplaceAll(file, []byte("\r\n"), []byte("\n"))
-	return bytes.ReplaceAll(file, []byte("\r"), []byte("\n"))
-}
-
-func fromUTF16(text []byte, order binary.ByteOrder) []byte {
-	units := make([]uint16, len(text)/2)
-	for i := range units {
-		units[i] = order.Uint16(text[2*i:])
-	}
-	return []byte(string(utf16.Decode(units)))
 }

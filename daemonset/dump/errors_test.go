@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/daemonplan/daemonplan/examples/dsplan/internal/dump"
+	"github.com/daemonplan/daemonplan/daemonset/dump"
 )
 
 // twoDaemonSets returns a list with two DaemonSets in two namespaces, and with more items.
@@ -126,7 +126,7 @@ func TestInvalidObjects(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			s := &dump.Snapshot{}
+			s := &dump.Cluster{}
 			for i, text := range tt.give {
 				require.NoError(t, s.Read(fmt.Sprintf("f%d", i), strings.NewReader(text)))
 			}
@@ -137,7 +137,7 @@ func TestInvalidObjects(t *testing.T) {
 }
 
 func TestObjectError(t *testing.T) {
-	s := &dump.Snapshot{}
+	s := &dump.Cluster{}
 	require.NoError(t, s.Read("f", strings.NewReader(twoDaemonSets(`{"apiVersion":"v1","kind":"Pod","metadata":{"namespace":"demo"}}`))))
 	var invalid *dump.ObjectError
 	require.ErrorAs(t, s.DaemonSets()[0].Err, &invalid)
@@ -147,7 +147,7 @@ func TestObjectError(t *testing.T) {
 }
 
 func TestDaemonSetsAreSorted(t *testing.T) {
-	s := &dump.Snapshot{}
+	s := &dump.Cluster{}
 	for i, id := range [][2]string{{"b", "a"}, {"a", "b"}, {"a-b", "a"}, {"a", "a"}} {
 		text := strings.NewReplacer(`"demo"`, `"`+id[0]+`"`, `"name":"agent"`, `"name":"`+id[1]+`"`).Replace(daemonSetJSON)
 		require.NoError(t, s.Read(fmt.Sprint(i), strings.NewReader(text)))
@@ -160,7 +160,7 @@ func TestDaemonSetsAreSorted(t *testing.T) {
 }
 
 func TestManagedFieldsAreRemoved(t *testing.T) {
-	s := &dump.Snapshot{}
+	s := &dump.Cluster{}
 	text := strings.Replace(daemonSetJSON, `"name"`, `"managedFields":[{"manager":"kubectl"}],"name"`, 1)
 	require.NoError(t, s.Read("f", strings.NewReader(text)))
 	assert.Empty(t, s.DaemonSets()[0].Objects.DaemonSet.ManagedFields)
@@ -172,7 +172,7 @@ func TestRevisionData(t *testing.T) {
 		`{"spec": {"z": null, "html": "<a>", "big": 12345678901234567890, "a": 1.5}}`,
 		want,
 	} {
-		s := &dump.Snapshot{}
+		s := &dump.Cluster{}
 		revision := `{"apiVersion":"apps/v1","kind":"ControllerRevision","metadata":{"name":"r","namespace":"demo"},"data":` + data + "}"
 		require.NoError(t, s.Read("f", strings.NewReader(daemonSetJSON+revision)))
 		assert.Equal(t, want, string(s.DaemonSets()[0].Objects.Revisions[0].Data.Raw))

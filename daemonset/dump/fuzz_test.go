@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/daemonplan/daemonplan/examples/dsplan/internal/dump"
+	"github.com/daemonplan/daemonplan/daemonset/dump"
 )
 
 // mostAllocated returns how many bytes Read may allocate for a text. A list of nulls is the worst text, because the YAML
@@ -25,7 +25,7 @@ func mostAllocated(text string) uint64 {
 // FuzzRead reads arbitrary bytes in both forms. Read never panics, and allocates a limited amount of memory. Equal bytes
 // give equal DaemonSets, each has a name or an error, and a file that is read twice changes nothing.
 func FuzzRead(f *testing.F) {
-	cases, err := filepath.Glob("../../testdata/cases/*.yaml")
+	cases, err := filepath.Glob("../../examples/dsplan/testdata/cases/*.yaml")
 	require.NoError(f, err)
 	require.NotEmpty(f, cases)
 	for _, name := range cases[:3] {
@@ -44,7 +44,7 @@ func FuzzRead(f *testing.F) {
 		if len(text) > 1<<16 {
 			t.Skip("what is long only takes longer")
 		}
-		once, again := &dump.Snapshot{}, &dump.Snapshot{}
+		once, again := &dump.Cluster{}, &dump.Cluster{}
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
 		errOnce := once.Read("f", strings.NewReader(text))

@@ -18,7 +18,7 @@ import (
 	kruntime "k8s.io/apimachinery/pkg/runtime"
 	kjson "k8s.io/apimachinery/pkg/runtime/serializer/json"
 
-	"github.com/daemonplan/daemonplan/examples/dsplan/internal/dump"
+	"github.com/daemonplan/daemonplan/daemonset/dump"
 )
 
 // bigPod returns a pod of about 4 KB, of which plans read little.
@@ -103,12 +103,12 @@ func memoryOf(call func()) (peak, rest int) {
 
 // TestReadNeedsLittleMemory checks that no form of a dump needs much more memory than its text.
 func TestReadNeedsLittleMemory(t *testing.T) {
-	require.NoError(t, (&dump.Snapshot{}).Read("small", strings.NewReader(all+"---\n"+podJSON))) // fills the caches of the decoders
+	require.NoError(t, (&dump.Cluster{}).Read("small", strings.NewReader(all+"---\n"+podJSON))) // fills the caches of the decoders
 	for name, text := range bigDumps(t, 300) {
 		t.Run(name, func(t *testing.T) {
 			var peak, rest int
 			for i := 0; i == 0 || peak >= 8*len(text) && i < 5; i++ { // what is allocated during a collection counts too
-				s := &dump.Snapshot{}
+				s := &dump.Cluster{}
 				peak, rest = memoryOf(func() { assert.NoError(t, s.Read("dump", strings.NewReader(text))) })
 				require.NoError(t, s.Err())
 				assert.Len(t, s.ObjectsOf(&appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{Namespace: "demo"}}).Pods, 300)
@@ -135,7 +135,7 @@ func TestLargeYAML(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			err := (&dump.Snapshot{}).Read("f", strings.NewReader(tt.give))
+			err := (&dump.Cluster{}).Read("f", strings.NewReader(tt.give))
 			if tt.want == "" {
 				require.NoError(t, err, tt.why)
 				return

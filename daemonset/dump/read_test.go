@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/daemonplan/daemonplan/examples/dsplan/internal/dump"
+	"github.com/daemonplan/daemonplan/daemonset/dump"
 )
 
 // The objects of most tests, as YAML and as JSON.
@@ -234,7 +234,7 @@ func TestForms(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			s := &dump.Snapshot{}
+			s := &dump.Cluster{}
 			for i, text := range tt.give {
 				require.NoError(t, s.Read(fmt.Sprintf("file-%d", i), strings.NewReader(text)), tt.why)
 			}
@@ -277,7 +277,7 @@ func TestSyntaxErrors(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			s := &dump.Snapshot{}
+			s := &dump.Cluster{}
 			err := s.Read("dump", strings.NewReader(tt.give))
 			if tt.want == "" {
 				require.NoError(t, err)
@@ -293,7 +293,7 @@ func TestSyntaxErrors(t *testing.T) {
 
 func TestDefaultNamespace(t *testing.T) {
 	bare := strings.NewReplacer(`,"namespace":"demo"`, "")
-	s := &dump.Snapshot{}
+	s := &dump.Cluster{}
 	node := strings.Replace(nodeJSON, `"name"`, `"namespace":"demo","name"`, 1)
 	require.NoError(t, s.Read("f", strings.NewReader(bare.Replace(daemonSetJSON+podJSON+revisionJSON)+node)))
 	require.Len(t, s.DaemonSets(), 1)
@@ -306,7 +306,7 @@ func TestDefaultNamespace(t *testing.T) {
 }
 
 func TestReaderErrors(t *testing.T) {
-	err := (&dump.Snapshot{}).Read("dump", brokenReader{})
+	err := (&dump.Cluster{}).Read("dump", brokenReader{})
 	require.ErrorIs(t, err, errBroken)
 	assert.EqualError(t, err, "dump: broken")
 }

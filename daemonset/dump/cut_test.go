@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/daemonplan/daemonplan/examples/dsplan/internal/dump"
+	"github.com/daemonplan/daemonplan/daemonset/dump"
 )
 
 // TestCutOff checks dumps that are cut off where the rest is still valid YAML. A plan would create the missing pods again.
@@ -26,11 +26,11 @@ func TestCutOff(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			err := (&dump.Snapshot{}).Read("file", strings.NewReader(tt.give))
+			err := (&dump.Cluster{}).Read("file", strings.NewReader(tt.give))
 			require.ErrorContains(t, err, tt.want)
 			require.ErrorContains(t, err, "file: document 1: ")
 		})
 	}
-	require.NoError(t, (&dump.Snapshot{}).Read("file", strings.NewReader(`{"apiVersion":"v1","kind":"ServiceList","items":[{}]}`)))
-	require.NoError(t, (&dump.Snapshot{}).Read("file", strings.NewReader("{\"apiVersion\":\"v1\",\"kind\":\"Node\",\"metadata\":{\"name\":\"a\",\"annotations\":{\"k\":\"\u2028\"}}}")))
+	require.NoError(t, (&dump.Cluster{}).Read("file", strings.NewReader(`{"apiVersion":"v1","kind":"ServiceList","items":[{}]}`)))
+	require.NoError(t, (&dump.Cluster{}).Read("file", strings.NewReader("{\"apiVersion\":\"v1\",\"kind\":\"Node\",\"metadata\":{\"name\":\"a\",\"annotations\":{\"k\":\"\u2028\"}}}")))
 }

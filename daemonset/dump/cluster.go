@@ -1,0 +1,74 @@
+// Package dump reads the objects of a cluster from the output of kubectl.
+package dump
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/daemonplan/daemonplan/daemonset"
+)
+
+// Cluster contains the objects of one cluster at one time. Its zero value is empty, and Read adds objects. Callers must not
+// modify the objects that it returns, because DaemonSets share them.
+type Cluster struct {
+	daemonSets []*appsv1.DaemonSet
+	nodes      []*corev1.Node
+	pods       map[string][]*corev1.Pod // by namespace
+	revisions  map[string][]*appsv1.ControllerRevision
+	known      map[identity]knownObject
+	invalid    []*ObjectError
+}
+
+// DaemonSet is a DaemonSet of a Cluster with the objects that its plan needs.
+type DaemonSet struct {
+	Namespace string
+	Name      string            // empty if it is missing in the dump
+	Objects   daemonset.Objects // empty if the DaemonSet is invalid
+	Err       error             // the invalid objects that prevent a plan; nil if there are none
+}
+
+// DaemonSets returns all DaemonSets by namespace and name. It includes invalid ones.
+func (c *Cluster) DaemonSets() []DaemonSet {
+	found := map[identity]DaemonSet{}
+	for _, ds := range c.daemonSets {
+		id := identity{namespace: ds.Namespace, name: ds.Name}
+		found[id] = DaemonSet{Namespace: ds.Namespace, Name: ds.Name, Objects: c.ObjectsOf(ds)}
+	}
+	for _, e := range c.invalid {
+		if e.Kind == daemonSetKind {
+			found[identity{namespace: e.Namespace, name: e.Name}] = DaemonSet{Namespace: e.Namespace, Name: e.Name}
+		}
+	}
+	sorted := slices.SortedFunc(maps.Values(found), func(a, b DaemonSet) int {
+		return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
+	})
+	for i := range sorted {
+		sorted[i].Err = c.errorOf(sorted[i])
+	}
+	return sorted
+}
+
+func (c *Cluster) errorOf(ds DaemonSet) error {
+	var relevant []*ObjectError
+	for _, e := range c.invalid {
+		if e.affects(ds) {
+			relevant = append(relevant, e)
+		}
+	}
+	return join(relevant)
+}
+
+// ObjectsOf returns the objects that a plan for ds needs. The Cluster does not have to contain ds.
+func (c *Cluster) ObjectsOf(ds *appsv1.DaemonSet) daemonset.Objects {
+	return daemonset.Objects{DaemonSet: ds, Nodes: c.nodes, Pods: c.pods[ds.Namespace], Revisions: c.revisions[ds.Namespace]}
+}
+
+// Nodes returns the Nodes in the order of the dump.
+func (c *Cluster) Nodes() []*corev1.Node { return slices.Clone(c.nodes) }
+
+// Err returns an error that names the invalid objects, or nil if there are none.
+func (c *Cluster) Err() error { return join(c.invalid) }
