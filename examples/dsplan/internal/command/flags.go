@@ -38,6 +38,7 @@ type flags struct {
 
 	files     []string
 	daemonSet string // namespace/name, or a name in any namespace; empty for all
+	namespace string // empty without -n
 	now       time.Time
 	burst     int
 	policy    func(*appsv1.DaemonSet) (rollout.Policy, error)
@@ -52,6 +53,7 @@ func newFlags(now func() time.Time) *flags {
 	}
 	f.SetOutput(io.Discard)
 	f.StringVar(&f.output, "o", textOutput, "")
+	f.StringVar(&f.namespace, "n", "", "")
 	f.IntVar(&f.burst, "burst", daemonset.DefaultBurst, "")
 	f.Func("f", "", func(name string) error {
 		f.files = append(f.files, name)
@@ -167,3 +169,6 @@ func (f *flags) shareVar(target *float64, name string) {
 		return nil
 	})
 }
+
+// fileVar defines a flag for one file.
+func (f *flags) fileVar(target *string, name string) { f.StringVar(target, name, "", "") }
