@@ -21,6 +21,7 @@ type Cluster struct {
 	revisions  map[string][]*appsv1.ControllerRevision
 	known      map[identity]knownObject
 	invalid    []*ObjectError
+	skipped    int // files
 }
 
 // DaemonSet is a DaemonSet of a Cluster with the objects that its plan needs.

@@ -46,3 +46,6 @@ func (c *Cluster) Read(file string, r io.Reader) error {
 	}
 	return c.readText(source{name: file}, text)
 }
+
+// Skipped returns the number of files that were not read, such as logs.
+func (c *Cluster) Skipped() int { return c.skipped }
