@@ -3,6 +3,7 @@ package dump
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 
@@ -19,7 +20,10 @@ type Cluster struct {
 	nodes      []*corev1.Node
 	pods       map[string][]*corev1.Pod // by namespace
 	revisions  map[string][]*appsv1.ControllerRevision
-	known      map[identity]knownObject
+	known      map[identity]*entry
+	events     []*corev1.Event
+	notes      []string
+	changed    int // objects that the input has in several states
 	invalid    []*ObjectError
 	skipped    int // files
 }
@@ -34,10 +38,10 @@ type DaemonSet struct {
 
 // DaemonSets returns all DaemonSets by namespace and name. It includes invalid ones.
 func (c *Cluster) DaemonSets() []DaemonSet {
-	found := map[identity]DaemonSet{}
+	found, others := map[identity]DaemonSet{}, c.otherPods()
 	for _, ds := range c.daemonSets {
 		id := identity{namespace: ds.Namespace, name: ds.Name}
-		found[id] = DaemonSet{Namespace: ds.Namespace, Name: ds.Name, Objects: c.ObjectsOf(ds)}
+		found[id] = DaemonSet{Namespace: ds.Namespace, Name: ds.Name, Objects: c.objectsOf(ds, others(ds))}
 	}
 	for _, e := range c.invalid {
 		if e.Kind == daemonSetKind {
@@ -65,7 +69,14 @@ func (c *Cluster) errorOf(ds DaemonSet) error {
 
 // ObjectsOf returns the objects that a plan for ds needs. The Cluster does not have to contain ds.
 func (c *Cluster) ObjectsOf(ds *appsv1.DaemonSet) daemonset.Objects {
-	return daemonset.Objects{DaemonSet: ds, Nodes: c.nodes, Pods: c.pods[ds.Namespace], Revisions: c.revisions[ds.Namespace]}
+	return c.objectsOf(ds, c.otherPods()(ds))
+}
+
+func (c *Cluster) objectsOf(ds *appsv1.DaemonSet, others []*corev1.Pod) daemonset.Objects {
+	return daemonset.Objects{
+		DaemonSet: ds, Nodes: slices.Clip(c.nodes), OtherPods: others,
+		Pods: slices.Clip(c.pods[ds.Namespace]), Revisions: slices.Clip(c.revisions[ds.Namespace]),
+	}
 }
 
 // Nodes returns the Nodes in the order of the dump.
@@ -73,3 +84,21 @@ func (c *Cluster) Nodes() []*corev1.Node { return slices.Clone(c.nodes) }
 
 // Err returns an error that names the invalid objects, or nil if there are none.
 func (c *Cluster) Err() error { return join(c.invalid) }
+
+// Events returns the Events of both API groups, as those of the core group.
+func (c *Cluster) Events() []*corev1.Event { return slices.Clone(c.events) }
+
+// maxNotes is the most notes about single places that Notes returns.
+const maxNotes = 10
+
+// Notes says which parts of the input are not used, such as logs, messages and older copies of objects. Show them to the user.
+func (c *Cluster) Notes() []string {
+	notes := slices.Clone(c.notes[:min(len(c.notes), maxNotes)])
+	if more := len(c.notes) - len(notes); more > 0 {
+		notes = append(notes, fmt.Sprintf("further notes of this kind: %d", more))
+	}
+	if c.changed > 0 {
+		notes = append(notes, fmt.Sprintf("objects that the input has in several states: %d; the newest state counts", c.changed))
+	}
+	return notes
+}

@@ -5,59 +5,78 @@ import (
 	"iter"
 )
 
-// document is a part of a file.
-type document struct {
-	number int // from 1
-	offset int // in the file
-	text   []byte
-}
-
 // documents splits a file into YAML documents and JSON objects. A file can contain both. The marker "---" starts a document
 // even if the document is empty. Comments before the first "---" or after "..." are no documents.
-func documents(file []byte) iter.Seq[document] {
-	return func(yield func(document) bool) {
-		number := 0
+func documents(src source, file []byte) iter.Seq[part] {
+	return func(yield func(part) bool) {
+		place, counted := Place{File: src.name, Line: 1}, 0
 		for offset, text := range segments(file) {
-			if contentStart(text) == len(text) { // it has no content
-				if startsDocument(text) {
-					number++
-				}
-				continue
+			if contentStart(text) == len(text) && startsDocument(text) {
+				place.Document++
 			}
-			for len(text) > 0 {
+			for contentStart(text) < len(text) {
 				size := documentSize(text)
-				number++
-				if !yield(document{number: number, offset: offset, text: text[:size]}) {
+				place.Document++
+				place.Line += countLines(file[counted:offset])
+				if !yield(part{text: text[:size], place: place, implied: src.implied}) {
 					return
 				}
-				rest := bytes.TrimLeft(text[size:], " \t\n")
-				offset += len(text) - len(rest)
-				text = rest
+				counted, offset, text = offset, offset+size, text[size:]
 			}
 		}
 	}
 }
 
-// documentSize returns the length of the first document in a segment. Only JSON objects can follow each other in a segment.
+// documentSize returns the length of the first document in a segment. Documents follow each other without a marker if users
+// append the output of kubectl to a file.
 func documentSize(segment []byte) int {
 	start := contentStart(segment)
-	if looksLikeJSON(segment[start:]) {
-		if end := endOfValue(segment[start:]); end >= 0 {
+	switch value := segment[start:]; {
+	case looksLikeJSON(value):
+		if end := endOfValue(value); end >= 0 {
 			return start + end
 		}
+	case !isObject(value) && !isArray(value):
+		return blockSize(segment)
 	}
 	return len(segment)
 }
 
-// looksLikeJSON reports whether text begins with a JSON object. The output of kubectl -o kyaml also begins with a brace, but
-// has names without quotes.
+// blockSize returns the length of a mapping in block style. The next document begins with JSON, or with a repeated key of the
+// header.
+func blockSize(segment []byte) int {
+	seen, at := map[string]bool{}, 0
+	for line := range bytes.Lines(segment) {
+		if line[0] == '{' && len(seen) > 0 && looksLikeJSON(segment[at:]) {
+			return at
+		}
+		if key, _, _ := bytes.Cut(line, []byte(":")); line[0] != ' ' && isHeaderKey(string(key)) {
+			if seen[string(key)] && string(key) != "metadata" { // no tool begins an object with it
+				return at
+			}
+			seen[string(key)] = true
+		}
+		at += len(line)
+	}
+	return at
+}
+
+// looksLikeJSON reports whether text begins with a JSON object, or with an array of them. The output of kubectl -o kyaml also
+// begins with a brace, but has names without quotes.
 func looksLikeJSON(text []byte) bool {
+	if isArray(text) {
+		if text = bytes.TrimLeft(text, "[ \t\n"); bytes.HasPrefix(text, []byte("]")) {
+			return true
+		}
+	}
 	if !isObject(text) {
 		return false
 	}
 	text = bytes.TrimLeft(text[1:], " \t\n")
 	return len(text) == 0 || text[0] == '"' || text[0] == '}'
 }
+
+func countLines(text []byte) int { return bytes.Count(text, []byte("\n")) }
 
 // segments splits a file at the YAML markers "---" and "...". A segment contains the "---" before it, but no "...".
 func segments(file []byte) iter.Seq2[int, []byte] {

@@ -1,37 +1,25 @@
 package dump
 
 import (
-	"encoding/json"
-	"errors"
 	"fmt"
 )
-
-// SyntaxError reports a document that cannot be read. Its objects are unknown.
-type SyntaxError struct {
-	File     string
-	Document int // from 1
-	Err      error
-}
-
-func (e *SyntaxError) Error() string {
-	return fmt.Sprintf("%s: document %d: %v", e.File, e.Document, e.Err)
-}
-
-// Unwrap returns the cause.
-func (e *SyntaxError) Unwrap() error { return e.Err }
 
 // Place is the position of an object in a dump.
 type Place struct {
 	File     string
 	Document int    // from 1
 	Item     string // in a list, such as "items[3]"; empty if the object is not in a list
+	Line     int    // in which the object begins, from 1; zero if it is unknown
 }
 
-// String returns text such as "fleet.yaml: document 1: items[3]".
+// String returns text such as "dump.yaml: document 1: items[3] (line 70)".
 func (p Place) String() string {
 	text := fmt.Sprintf("%s: document %d", p.File, p.Document)
 	if p.Item != "" {
 		text += ": " + p.Item
+	}
+	if p.Line > 1 {
+		text += fmt.Sprintf(" (line %d)", p.Line)
 	}
 	return text
 }
@@ -55,10 +43,6 @@ func (e *ObjectError) Error() string {
 	}
 	if e.Name != "" {
 		text += e.Name + ": "
-	}
-	var mismatch *json.UnmarshalTypeError
-	if errors.As(e.Err, &mismatch) && mismatch.Field != "" {
-		return text + fmt.Sprintf("%s: %s where %s belongs", mismatch.Field, mismatch.Value, mismatch.Type)
 	}
 	return text + e.Err.Error()
 }

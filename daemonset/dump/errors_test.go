@@ -53,14 +53,14 @@ func TestInvalidObjects(t *testing.T) {
 		{
 			"pod with an invalid quantity", "the decoder does not return the field",
 			[]string{twoDaemonSets(`{"apiVersion":"v1","kind":"Pod","metadata":{"name":"p","namespace":"other"},"spec":{"containers":[{"name":"c","resources":{"limits":{"cpu":"lots"}}}]}}`)},
-			[]string{demo, "other/agent: error f0: document 1: items[2]: Pod other/p: quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'"},
+			[]string{demo, "other/agent: error f0: document 1: items[2]: Pod other/p: spec.containers[0].resources.limits.cpu: quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'"},
 		},
 		{
 			"pod with a number as its namespace", "the pod could be in any namespace",
 			[]string{twoDaemonSets(`{"apiVersion":"v1","kind":"Pod","metadata":{"name":"p","namespace":7}}`)},
 			[]string{
-				"demo/agent: error f0: document 1: items[2]: Pod p: metadata.namespace: number where string belongs",
-				"other/agent: error f0: document 1: items[2]: Pod p: metadata.namespace: number where string belongs",
+				"demo/agent: error f0: document 1: items[2]: Pod p: metadata.namespace: number where string belongs; put the value in quotes",
+				"other/agent: error f0: document 1: items[2]: Pod p: metadata.namespace: number where string belongs; put the value in quotes",
 			},
 		},
 		{
@@ -85,6 +85,21 @@ func TestInvalidObjects(t *testing.T) {
 			},
 		},
 		{
+			"item of an array", "every plan could need it",
+			[]string{daemonSetJSON, "- a\n"},
+			[]string{"demo/agent: error f1: document 1: items[0]: is not an object"},
+		},
+		{
+			"time", "the error has the line of the item, and the field",
+			[]string{"apiVersion: v1\nkind: List\nitems:\n" + items(daemonSetYAML, podYAML+"status: {conditions: [{}, {lastProbeTime: x}]}")},
+			[]string{`demo/agent: error f0: document 1: items[1] (line 11): Pod demo/agent-aaaaa: status.conditions[1].lastProbeTime: parsing time "x" as "2006-01-02T15:04:05Z07:00": cannot parse "x" as "2006"`},
+		},
+		{
+			"too many values", "each container takes 400 bytes",
+			[]string{twoDaemonSets(`{"apiVersion":"v1","kind":"Pod","metadata":{"name":"p","namespace":"demo"},"spec":{"containers":[{}` + strings.Repeat(",{}", 250_000) + "]}}")},
+			[]string{"demo/agent: error f0: document 1: items[2]: Pod demo/p: has more than 16 MiB or 250000 values", other},
+		},
+		{
 			"item of a list in a list", "the error contains the path",
 			[]string{twoDaemonSets(`{"apiVersion":"v1","kind":"PodList","items":[{"metadata":{"name":"a","namespace":"demo"}},{"metadata":{"namespace":"demo"}}]}`)},
 			[]string{"demo/agent: error f0: document 1: items[2].items[1]: Pod has no metadata.name", other},
@@ -92,7 +107,7 @@ func TestInvalidObjects(t *testing.T) {
 		{
 			"YAML document", "the object is not in a list",
 			[]string{twoDaemonSets() + "\n---\napiVersion: v1\nkind: Pod\nmetadata: {name: p, namespace: demo}\nspec: {nodeName: [a]}\n"},
-			[]string{"demo/agent: error f0: document 2: Pod demo/p: spec.nodeName: array where string belongs", other},
+			[]string{"demo/agent: error f0: document 2 (line 2): Pod demo/p: spec.nodeName: array where string belongs", other},
 		},
 		{
 			"different pods with the same name", "the dumps are not from the same time",
@@ -100,20 +115,20 @@ func TestInvalidObjects(t *testing.T) {
 				twoDaemonSets(podJSON),
 				strings.Replace(podJSON, `"name"`, `"uid":"2","name"`, 1),
 			},
-			[]string{"demo/agent: error f1: document 1: Pod demo/agent-aaaaa: differs from the one in f0: document 1: items[2]", other},
+			[]string{"demo/agent: error f1: document 1: Pod demo/agent-aaaaa: differs from the one in f0: document 1: items[2]: it is unknown which one is newer", other},
 		},
 		{
 			"different nodes with the same name", "every plan needs all nodes",
 			[]string{twoDaemonSets(nodeJSON, strings.Replace(nodeJSON, `"name"`, `"uid":"2","name"`, 1))},
 			[]string{
-				"demo/agent: error f0: document 1: items[3]: Node node-a: differs from the one in f0: document 1: items[2]",
-				"other/agent: error f0: document 1: items[3]: Node node-a: differs from the one in f0: document 1: items[2]",
+				"demo/agent: error f0: document 1: items[3]: Node node-a: differs from the one in f0: document 1: items[2]: it is unknown which one is newer",
+				"other/agent: error f0: document 1: items[3]: Node node-a: differs from the one in f0: document 1: items[2]: it is unknown which one is newer",
 			},
 		},
 		{
 			"different DaemonSets with the same name", "other plans do not need them",
 			[]string{twoDaemonSets(strings.Replace(daemonSetJSON, `"name"`, `"uid":"2","name"`, 1))},
-			[]string{"demo/agent: error f0: document 1: items[2]: DaemonSet demo/agent: differs from the one in f0: document 1: items[0]", other},
+			[]string{"demo/agent: error f0: document 1: items[2]: DaemonSet demo/agent: differs from the one in f0: document 1: items[0]: it is unknown which one is newer", other},
 		},
 		{
 			"the same quantity in two forms", "the values are equal",

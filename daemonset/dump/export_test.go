@@ -3,7 +3,10 @@ package dump
 import "bytes"
 
 // WholeToJSON converts a document as a whole.
-var WholeToJSON = toJSON
+func WholeToJSON(text []byte) ([]byte, error) {
+	converted, _, err := toJSON(text, 1)
+	return converted, err
+}
 
 // ListToJSON converts a list item by item. ok is false if Read would convert it as a whole.
 func ListToJSON(text []byte) (object []byte, ok bool) {
@@ -16,7 +19,10 @@ func ListToJSON(text []byte) (object []byte, ok bool) {
 		return nil, false
 	}
 	for _, item := range parts.items {
-		object, err := itemToJSON(item)
+		object, err := WholeToJSON(item)
+		if err == nil {
+			object, err = unwrapItem(object)
+		}
 		if err != nil {
 			return nil, false
 		}

@@ -42,7 +42,7 @@ func (c *Cluster) Read(file string, r io.Reader) error {
 		return fmt.Errorf("%s: %w", file, err)
 	}
 	if bytes.HasPrefix(text, []byte("\x1f\x8b")) {
-		return &SyntaxError{File: file, Document: 1, Err: errors.New("is compressed; unpack it first: gzip -dc FILE | dsplan plan -f -")}
+		return errors.New(file + ": document 1: is compressed; unpack it first: gzip -dc FILE | dsplan plan -f -")
 	}
 	return c.readText(source{name: file}, text)
 }

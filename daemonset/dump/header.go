@@ -8,6 +8,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	eventsv1 "k8s.io/api/events/v1"
 )
 
 // The kinds that plans need.
@@ -16,6 +17,8 @@ const (
 	nodeKind      = "Node"
 	podKind       = "Pod"
 	revisionKind  = "ControllerRevision"
+	eventKind     = "Event" // only for diagnoses
+	listKind      = "List"
 )
 
 // oldGroup is the group of DaemonSets before Kubernetes v1.16. They had other defaults, so their plans would be wrong.
@@ -36,27 +39,30 @@ type header struct {
 	metadata   []byte
 }
 
-// readHeader reads the header of a JSON value. The items of a typed list, such as a PodList, inherit their kind.
-func readHeader(object []byte, inherited header) (header, error) {
-	h := header{}
-	if !isObject(object) {
-		return h, errNoObject
+func isHeaderKey(key string) bool {
+	return key == "apiVersion" || key == "kind" || key == "items" || key == "metadata"
+}
+
+// readHeader reads the header of a JSON value. An array is a list. A typed list, such as a PodList, or the name of the file
+// can imply the kind.
+func readHeader(value []byte, implied header) (header, error) {
+	if isArray(value) {
+		return header{apiVersion: "v1", kind: listKind, items: value}, nil
 	}
-	for name, value := range members(object) {
-		switch name {
-		case "apiVersion":
-			h.apiVersion = stringOf(value)
-		case "kind":
-			h.kind = stringOf(value)
-		case "items":
-			h.items = value
-		case "metadata":
-			h.metadata = value
+	h, err := writtenHeader(value)
+	if err != nil {
+		return h, err
+	}
+	if h.kind == "" && implied.kind != "" {
+		switch {
+		case h.items == nil:
+			h.kind = implied.kind
+		case h.apiVersion == "": // otherwise the list is cut off before its kind
+			h.kind = implied.kind + listKind
 		}
 	}
-	if h.kind == "" {
-		h.kind = inherited.kind
-		h.apiVersion = cmp.Or(h.apiVersion, inherited.apiVersion)
+	if strings.TrimSuffix(h.kind, listKind) == implied.kind {
+		h.apiVersion = cmp.Or(h.apiVersion, implied.apiVersion)
 	}
 	switch {
 	case h.kind == "":
@@ -67,11 +73,30 @@ func readHeader(object []byte, inherited header) (header, error) {
 	return h, h.checkList()
 }
 
+func writtenHeader(object []byte) (header, error) {
+	if !isObject(object) {
+		return header{}, errNoObject
+	}
+	values := map[string][]byte{}
+	for name, value := range members(object) {
+		if !isHeaderKey(name) {
+			continue
+		}
+		if values[name] != nil {
+			return header{}, fmt.Errorf("has %s twice; give each object its own braces", name)
+		}
+		values[name] = value
+	}
+	return header{
+		apiVersion: stringOf(values["apiVersion"]), kind: stringOf(values["kind"]), items: values["items"], metadata: values["metadata"],
+	}, nil
+}
+
 // checkList returns an error for a list that was cut off before its items, or inside its kind at the end. Only lists of the
 // core group have items.
 func (h header) checkList() error {
-	_, isList := h.itemHeader()
-	itemKind, hasSuffix := strings.CutSuffix(h.kind, "List")
+	_, isList := h.itemHeader(header{})
+	itemKind, hasSuffix := strings.CutSuffix(h.kind, listKind)
 	_, isKnown := groupOf(itemKind)
 	switch {
 	case isList && h.items == nil:
@@ -84,13 +109,13 @@ func (h header) checkList() error {
 
 // itemHeader returns what the items of a list inherit. It returns false if the object is not a list, or if plans do not need
 // its items.
-func (h header) itemHeader() (inherited header, ok bool) {
-	kind, ok := strings.CutSuffix(h.kind, "List")
+func (h header) itemHeader(implied header) (inherited header, ok bool) {
+	kind, ok := strings.CutSuffix(h.kind, listKind)
 	if !ok {
 		return header{}, false
 	}
 	if kind == "" {
-		return header{}, h.group() == corev1.GroupName
+		return implied, h.group() == corev1.GroupName
 	}
 	inherited = header{apiVersion: h.apiVersion, kind: kind}
 	return inherited, inherited.isNeeded()
@@ -99,7 +124,8 @@ func (h header) itemHeader() (inherited header, ok bool) {
 // isNeeded reports whether plans need objects of the kind.
 func (h header) isNeeded() bool {
 	group, ok := groupOf(h.kind)
-	return ok && (h.group() == group || h.kind == daemonSetKind && h.group() == oldGroup)
+	return ok && (h.group() == group || h.kind == daemonSetKind && h.group() == oldGroup ||
+		h.kind == eventKind && h.group() == eventsv1.GroupName)
 }
 
 func (h header) group() string {
@@ -115,7 +141,7 @@ func groupOf(kind string) (group string, ok bool) {
 	switch kind {
 	case daemonSetKind, revisionKind:
 		return appsv1.GroupName, true
-	case nodeKind, podKind:
+	case nodeKind, podKind, eventKind:
 		return corev1.GroupName, true
 	}
 	return "", false

@@ -29,28 +29,35 @@ func TestHostileFiles(t *testing.T) {
 		give      string
 		want      string
 	}{
-		{"aliases of aliases", "there would be billions of values", billionLaughs(), "excessive aliasing"},
+		{"aliases of aliases", "there would be billions of values", billionLaughs(), "line 6: aliases expand to more than 35 KiB"},
 		{
 			"aliases of a long string", "there are few values, but they have hundreds of gigabytes",
 			"apiVersion: v1\nkind: List\ns: &s " + strings.Repeat("x", kib*kib) + "\nl: [" + strings.Repeat("*s, ", 100*kib) + "]\n",
-			"its aliases may expand to more than 32 MiB",
+			"line 4: aliases expand to more than 32768 KiB",
 		},
 		{
 			"aliases of a long string in an item", "items are converted one by one",
 			"apiVersion: v1\nkind: List\nitems:\n- s: &s " + strings.Repeat("x", kib*kib) + "\n  l: [" + strings.Repeat("*s, ", 100*kib) + "]\n",
-			"its aliases may expand to more than 32 MiB",
+			"line 5: aliases expand to more than 32768 KiB",
 		},
 		{
 			"aliases of aliases of a string", "the parser accepts the number of values",
 			"apiVersion: v1\nkind: List\na: &a " + strings.Repeat("x", kib) + "\nb: &b [" + strings.Repeat("*a, ", 50) + "]\nc: &c [" + strings.Repeat("*b, ", 50) +
 				"]\nd: [" + strings.Repeat("*c, ", 50) + "]\n",
-			"its aliases may expand to more than 32 MiB",
+			"line 5: aliases expand to more than 164 KiB",
 		},
 		{
 			"aliases in braces", "the document is not JSON",
 			"{apiVersion: v1, kind: List, s: &s " + strings.Repeat("x", kib*kib) + ", l: [" + strings.Repeat("*s,", 100*kib) + "]}\n",
-			"its aliases may expand to more than 32 MiB",
+			"line 1: aliases expand to more than 32768 KiB",
 		},
+		{
+			"aliases in many documents", "each document is within its limit",
+			strings.Repeat("---\napiVersion: v1\nkind: Service\na: &a "+strings.Repeat("x", 10*kib)+"\nb: ["+strings.Repeat("*a,", 80)+"]\n", 100),
+			"aliases expand to more than 32 MiB",
+		},
+		{"alias of itself", "", "a: &a [*a]\n#" + strings.Repeat("x", kib), "line 1: values are nested more than 500 deep"},
+		{"invalid items", "each error takes memory", "[{}" + strings.Repeat(",7", kib*kib) + "]", "has more than 200000 invalid objects"},
 		{"brackets, YAML", "", "a: " + strings.Repeat("[", kib*kib), "exceeded max depth"},
 		{"brackets, JSON", "", `{"a":` + strings.Repeat("[", kib*kib) + strings.Repeat("]", kib*kib) + "}", "exceeded max depth"},
 		{"open brackets, JSON", "", `{"a":` + strings.Repeat("[", kib*kib), "exceeded max depth"},

@@ -2,7 +2,6 @@ package dump
 
 import (
 	"bytes"
-	"regexp"
 	"slices"
 	"strings"
 )
@@ -87,18 +86,18 @@ func blockItems(text []byte, column int) listParts {
 
 // endOfItemsName returns where the name of the member items ends, or -1.
 func endOfItemsName(text []byte, column int) int {
-	name := regexp.MustCompile(`(?m)^ *["']?items["']?:`)
-	for at := 0; ; {
-		found := name.FindIndex(text[at:])
-		if found == nil {
-			return -1
+	at := 0
+	for line := range bytes.Lines(text) {
+		if indentOf(line) == column {
+			for _, name := range []string{"items:", `"items":`, "'items':"} {
+				if bytes.HasPrefix(line[column:], []byte(name)) {
+					return at + column + len(name)
+				}
+			}
 		}
-		begin := at + found[0]
-		at += found[1]
-		if indentOf(text[begin:]) == column {
-			return at
-		}
+		at += len(line)
 	}
+	return -1
 }
 
 func indentOf(line []byte) int { return len(line) - len(bytes.TrimLeft(line, " ")) }
@@ -111,7 +110,7 @@ func isBlankLine(line []byte) bool {
 
 // frameToJSON converts the frame. The error is not nil if its placeholders are not the items of the list.
 func (p listParts) frameToJSON() ([]byte, error) {
-	frame, err := toJSON(p.frame)
+	frame, _, err := toJSON(p.frame, 1)
 	if err != nil {
 		return nil, err
 	}
@@ -124,11 +123,13 @@ func (p listParts) frameToJSON() ([]byte, error) {
 	return nil, errLarge
 }
 
-// itemToJSON converts an item.
-func itemToJSON(item []byte) ([]byte, error) {
-	object, err := toJSON(item)
-	if err == nil && isArray(object) {
-		return onlyElement(object)
+// unwrapItem returns a converted item without the sequence that the block style puts around it.
+func unwrapItem(item []byte) ([]byte, error) {
+	if !isArray(item) {
+		return item, nil
 	}
-	return object, err
+	if item = item[1 : len(item)-1]; endOfValue(item) != len(item) {
+		return nil, errNotOne
+	}
+	return item, nil
 }

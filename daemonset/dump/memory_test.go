@@ -129,8 +129,8 @@ func TestLargeYAML(t *testing.T) {
 	tests := []struct{ name, why, give, want string }{
 		{"list", "its items are small enough", "apiVersion: v1\nkind: List\nitems:\n" + pods.String(), ""},
 		{"cut off", "the last line of kubectl is missing", "apiVersion: v1\nitems:\n" + pods.String(), "f: document 1: has no kind; it may be cut off"},
-		{"broken item", "the message says where", "apiVersion: v1\nkind: List\nitems:\n" + pods.String() + "- a: b\n  c: d: e\n", "f: document 1: items[9]: line 59: mapping values are not allowed in this context"},
-		{"alias of another item", "", "apiVersion: v1\nkind: List\nitems:\n- &a {}\n" + pods.String() + "- *a\n", "f: document 1: items[10]: yaml: unknown anchor 'a' referenced"},
+		{"broken item", "the message says where", "apiVersion: v1\nkind: List\nitems:\n" + pods.String() + "- a: b\n  c: d: e\n", "f: document 1: items[9]: line 59: mapping values are not allowed in this context" + indentHint},
+		{"alias of another item", "", "apiVersion: v1\nkind: List\nitems:\n- &a {}\n" + pods.String() + "- *a\n", "f: document 1: items[10]: line 59: unknown anchor 'a' referenced"},
 		{"no list", "", "apiVersion: v1\nkind: Pod\nmetadata: {name: p}\nspec:\n" + pods.String(), "f: document 1: is more than 8 MiB of YAML, but not a list as kubectl prints it; convert it to JSON"},
 	}
 	for _, tt := range tests {

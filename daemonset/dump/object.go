@@ -2,26 +2,25 @@ package dump
 
 import (
 	"bytes"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"strings"
 
-	appsv1 "k8s.io/api/apps/v1"
-	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	kjson "k8s.io/apimachinery/pkg/util/json"
 )
 
-// maxNesting limits lists in lists, because each level is scanned again.
-const maxNesting = 8
+const (
+	maxNesting = 8        // of lists in lists, because each level is scanned again
+	maxObject  = 16 << 20 // bytes of JSON; etcd stores at most 1.5 MiB by default
+	maxValues  = 250_000  // in an object, because a decoded value can take a hundred times the size of its text
+)
 
 var (
-	errNoName   = errors.New("has no metadata.name")
-	errOldGroup = errors.New("is of extensions/v1beta1, which Kubernetes stopped serving in v1.16; want apps/v1")
+	errLargeObject = fmt.Errorf("has more than %d MiB or %d values", maxObject>>20, maxValues)
+	errNoName      = errors.New("has no metadata.name")
+	errOldGroup    = errors.New("is of extensions/v1beta1, which Kubernetes stopped serving in v1.16; want apps/v1")
 )
 
 // identity identifies an object in a cluster.
@@ -33,81 +32,86 @@ type object interface {
 	runtime.Object
 }
 
-// knownObject is an object that was read before.
-type knownObject struct {
-	object object
-	place  Place
+// entry is an object with its origin.
+type entry struct {
+	id           identity
+	object       object
+	place        Place
+	hasNamespace bool   // false if the namespace is the default
+	text         []byte // the JSON of a DaemonSet, or of another object that a person may have typed; otherwise nil
 }
 
-// addDocument adds an object or the items of a list. An error concerns the whole document.
-func (c *Cluster) addDocument(object []byte, at Place) error {
-	if isNull(object) {
-		return nil
+// value decodes a JSON document: an object, a list or an array.
+func (d *decoder) value(p part) content {
+	if isNull(p.text) {
+		return content{}
 	}
-	h, err := readHeader(object, header{})
+	h, err := readHeader(p.text, p.implied)
 	if err != nil {
-		return err
+		return content{err: err}
 	}
-	return c.add(object, h, at)
+	return d.objectOrList(p, h)
 }
 
-func (c *Cluster) add(object []byte, h header, at Place) error {
-	if inherited, ok := h.itemHeader(); ok {
-		return c.addItems(h.items, inherited, at)
+// item decodes an item of a list. An invalid item does not affect the others.
+func (d *decoder) item(p part) content {
+	if isNull(p.text) {
+		return content{}
 	}
-	if h.isNeeded() {
-		c.addObject(object, h, at)
+	h, err := readHeader(p.text, p.implied)
+	if err != nil {
+		return content{invalid: []*ObjectError{{Place: p.place, Err: err}}}
 	}
-	return nil
+	return d.objectOrList(p, h)
 }
 
-func (c *Cluster) addItems(items []byte, inherited header, at Place) error {
-	prefix := "items"
-	if at.Item != "" {
-		prefix = at.Item + ".items"
+func (d *decoder) objectOrList(p part, h header) content {
+	implied, isList := h.itemHeader(p.implied)
+	switch {
+	case !isList && h.isNeeded():
+		return d.object(p, h)
+	case !isList:
+		return content{}
+	case !isArray(h.items) && !isNull(h.items):
+		return content{err: fmt.Errorf("%s is not a list", strings.TrimPrefix(p.place.Item+".items", "."))}
+	case strings.Count(p.place.Item, "[") >= maxNesting:
+		return content{err: fmt.Errorf("%s: lists are nested more than %d deep", p.place.Item, maxNesting)}
 	}
-	if items != nil && !isArray(items) && !isNull(items) {
-		return fmt.Errorf("%s is not a list", prefix)
+	if bytes.IndexByte(p.text, '\n') < 0 { // converted from YAML, or the line does not help
+		p.place.Line = 0
 	}
-	if strings.Count(at.Item, "[") >= maxNesting {
-		return fmt.Errorf("%s: lists are nested more than %d deep", at.Item, maxNesting)
-	}
-	for i, item := range elements(items) {
-		at.Item = fmt.Sprintf("%s[%d]", prefix, i)
-		if err := c.addItem(item, inherited, at); err != nil {
-			return err
-		}
-	}
-	return nil
+	return decodeAll(p.items(elements(h.items), implied), d.item)
 }
 
-func (c *Cluster) addItem(item []byte, inherited header, at Place) error {
-	if isNull(item) {
-		return nil
-	}
-	h, err := readHeader(item, inherited)
-	if err == nil {
-		return c.add(item, h, at)
-	}
-	c.invalid = append(c.invalid, &ObjectError{Place: at, Err: err})
-	return nil
-}
-
-// addObject adds an object of a kind that plans need, or the error that makes it invalid.
-func (c *Cluster) addObject(text []byte, h header, at Place) {
-	id := readIdentity(h)
+// object decodes an object of a kind that plans need.
+func (d *decoder) object(p part, h header) content {
+	e := &entry{id: readIdentity(h), place: p.place}
 	var err error
 	switch {
-	case id.name == "":
+	case e.id.name == "":
 		err = errNoName
 	case h.group() == oldGroup:
 		err = errOldGroup
+	case len(p.text) > maxObject || bytes.Count(p.text, []byte(",")) > maxValues:
+		err = errLargeObject
 	default:
-		err = c.decode(text, id, at)
+		e.object, err = decodeObject(p.text, h)
 	}
 	if err != nil {
-		c.invalid = append(c.invalid, &ObjectError{Place: at, Kind: id.kind, Namespace: id.namespace, Name: id.name, Err: err})
+		return content{invalid: []*ObjectError{e.id.errorAt(p.place, err)}}
 	}
+	e.hasNamespace = e.object.GetNamespace() != ""
+	e.object.SetNamespace(e.id.namespace)
+	e.object.GetObjectKind().SetGroupVersionKind(schema.GroupVersionKind{}) // because items of a typed list have none
+	d.trim(e.object)
+	if h.kind == daemonSetKind || d.mayBeTyped && (h.kind == nodeKind || e.object.GetResourceVersion() == "") {
+		e.text = bytes.Clone(p.text)
+	}
+	return content{entries: []*entry{e}}
+}
+
+func (id identity) errorAt(place Place, err error) *ObjectError {
+	return &ObjectError{Place: place, Kind: id.kind, Namespace: id.namespace, Name: id.name, Err: err}
 }
 
 // readIdentity reads the name of an object even if the rest of the object is invalid. As in kubectl, objects without a
@@ -128,72 +132,4 @@ func readIdentity(h header) identity {
 		}
 	}
 	return id
-}
-
-// decode converts an object to its type and stores it. An object can be in several files. If its copies differ, decode returns
-// an error, because the files are not from the same time.
-func (c *Cluster) decode(text []byte, id identity, at Place) error {
-	obj := newObject(id.kind)
-	if err := kjson.Unmarshal(text, obj); err != nil {
-		return err
-	}
-	obj.GetObjectKind().SetGroupVersionKind(schema.GroupVersionKind{}) // because items of a typed list have none
-	obj.SetNamespace(id.namespace)
-	trim(obj)
-	if revision, ok := obj.(*appsv1.ControllerRevision); ok {
-		normalizeJSON(&revision.Data)
-	}
-	if first, ok := c.known[id]; ok {
-		if equality.Semantic.DeepEqual(first.object, obj) {
-			return nil
-		}
-		return fmt.Errorf("differs from the one in %s", first.place)
-	}
-	c.store(obj)
-	c.known[id] = knownObject{object: obj, place: at}
-	return nil
-}
-
-// normalizeJSON converts the data of a revision to the bytes that Kubernetes writes, because plans compare the bytes.
-// Invalid JSON does not change.
-func normalizeJSON(data *runtime.RawExtension) {
-	decoder := json.NewDecoder(bytes.NewReader(data.Raw))
-	decoder.UseNumber()
-	var value any
-	if err := decoder.Decode(&value); err != nil {
-		return
-	}
-	if raw, err := json.Marshal(value); err == nil {
-		data.Raw = raw
-	}
-}
-
-func newObject(kind string) object {
-	switch kind {
-	case daemonSetKind:
-		return &appsv1.DaemonSet{}
-	case nodeKind:
-		return &corev1.Node{}
-	case podKind:
-		return &corev1.Pod{}
-	}
-	return &appsv1.ControllerRevision{}
-}
-
-func (c *Cluster) store(obj object) {
-	if c.known == nil {
-		c.known = map[identity]knownObject{}
-		c.pods = map[string][]*corev1.Pod{}
-		c.revisions = map[string][]*appsv1.ControllerRevision{}
-	}
-	switch obj := obj.(type) {
-	case *appsv1.DaemonSet:
-		c.daemonSets = append(c.daemonSets, obj)
-	case *corev1.Node:
-		c.nodes = append(c.nodes, obj)
-	case *corev1.Pod:
-		c.pods[obj.Namespace] = append(c.pods[obj.Namespace], obj)
-	case *appsv1.ControllerRevision:
-		c.revisions[obj.Namespace] = append(c.revisions[obj.Namespace], obj)
-	}
 }

@@ -8,8 +8,6 @@ import (
 	"fmt"
 	"io"
 	"iter"
-	"strconv"
-	"strings"
 
 	"github.com/daemonplan/daemonplan/internal/yamltext"
 )
@@ -20,126 +18,101 @@ type source struct {
 	implied header // of objects without a kind; zero if the name of the file implies none
 }
 
-// readText adds the objects of a YAML or JSON text. It may overwrite the text. The error is a *SyntaxError.
+// maxTyped is the size of the largest file that a person may have typed.
+const maxTyped = 1 << 20
+
+// decoder decodes the parts of one file. It is safe for concurrent use.
+type decoder struct {
+	mayBeTyped bool
+	specs      specs
+}
+
+// readText adds the objects of a YAML or JSON text. It may overwrite the text. After an error, it adds nothing.
 func (c *Cluster) readText(src source, text []byte) error {
-	file := src.name
-	text = yamltext.Normalize(text)
-	line, counted := 0, 0
-	for doc := range documents(text) {
-		line += bytes.Count(text[counted:doc.offset], []byte("\n"))
-		counted = doc.offset
-		if err := c.addText(doc.text, line, Place{File: file, Document: doc.number}); err != nil {
-			return &SyntaxError{File: file, Document: doc.number, Err: err}
-		}
+	text, notes, err := removeMessages(yamltext.Normalize(text))
+	if err != nil {
+		return fmt.Errorf("%s: %w", src.name, err)
 	}
+	d := &decoder{mayBeTyped: len(text) <= maxTyped}
+	found := decodeAll(documents(src, text), func(p part) content {
+		found := d.document(p)
+		if found.err != nil {
+			found.err = fmt.Errorf("document %d: %w", p.place.Document, found.err)
+		}
+		return found
+	})
+	if found.err != nil {
+		return fmt.Errorf("%s: %w", src.name, found.err)
+	}
+	for _, note := range append(notes, found.notes...) {
+		c.notes = append(c.notes, src.name+": "+note)
+	}
+	c.store(found)
 	return nil
 }
 
-// Lines iterates over a file with one snapshot per line, as a JSON object or list. It skips blank lines. An invalid line
-// yields a *SyntaxError, and Lines continues with the next line. It stops after an error of the reader.
+// document decodes a JSON or YAML document.
+func (d *decoder) document(p part) content {
+	start := contentStart(p.text)
+	if !looksLikeJSON(p.text[start:]) {
+		return d.yamlDocument(p)
+	}
+	p.place.Line += countLines(p.text[:start])
+	p.text = p.text[start:]
+	return d.jsonDocument(p)
+}
+
+func (d *decoder) jsonDocument(p part) content {
+	if json.Valid(p.text) {
+		return d.value(p)
+	}
+	err := json.Unmarshal(p.text, &struct{}{})
+	var syntax *json.SyntaxError
+	if errors.As(err, &syntax) {
+		before := p.text[:min(max(0, int(syntax.Offset)-1), len(p.text))]
+		column := len(before) - bytes.LastIndexByte(before, '\n')
+		err = fmt.Errorf("line %d, column %d: %w", p.place.Line+countLines(before), column, err)
+	}
+	return content{err: err}
+}
+
+// maxLine is the most bytes in a line of a file for Lines.
+const maxLine = 512 << 20
+
+// Lines iterates over a file with one cluster per line, as JSON. It skips blank lines. An invalid line yields an error, and
+// Lines continues with the next line. It stops after an error of the reader.
 func Lines(file string, r io.Reader) iter.Seq2[*Cluster, error] {
 	return func(yield func(*Cluster, error) bool) {
-		reader := bufio.NewReaderSize(r, 1<<16)
+		lines := bufio.NewScanner(r)
+		lines.Buffer(nil, maxLine)
 		at := Place{File: file}
-		for line := 0; ; line++ {
-			text, err := reader.ReadBytes('\n')
-			if line == 0 {
-				text = bytes.TrimPrefix(text, []byte("\ufeff"))
+		for at.Line = 1; lines.Scan(); at.Line++ {
+			text := bytes.TrimSpace(bytes.TrimPrefix(lines.Bytes(), []byte("\ufeff")))
+			if len(text) == 0 {
+				continue
 			}
-			if text = bytes.TrimSpace(text); len(text) > 0 {
-				at.Document++
-				if !yield(readLine(text, line, at)) {
-					return
-				}
-			}
-			if err != nil {
-				if !errors.Is(err, io.EOF) {
-					yield(nil, fmt.Errorf("%s: %w", file, err))
-				}
+			at.Document++
+			if !yield(readLine(part{text: text, place: at})) {
 				return
 			}
 		}
+		if err := lines.Err(); errors.Is(err, bufio.ErrTooLong) {
+			yield(nil, fmt.Errorf("%s: line %d: is longer than %d MiB", file, at.Line, maxLine>>20))
+		} else if err != nil {
+			yield(nil, fmt.Errorf("%s: %w", file, err))
+		}
 	}
 }
 
-func readLine(text []byte, line int, at Place) (*Cluster, error) {
+func readLine(p part) (*Cluster, error) {
+	found := content{err: errNoObject}
+	if isObject(p.text) || isArray(p.text) {
+		found = (&decoder{}).jsonDocument(p)
+	}
+	if found.err != nil {
+		return nil, fmt.Errorf("%s: document %d: %w", p.place.File, p.place.Document, found.err)
+	}
 	c := &Cluster{}
-	err := errNoObject
-	if isObject(text) {
-		err = checkJSON(text, line)
-	}
-	if err == nil {
-		err = c.addDocument(text, at)
-	}
-	if err != nil {
-		return nil, &SyntaxError{File: at.File, Document: at.Document, Err: err}
-	}
+	c.store(found)
 	return c, nil
-}
-
-// otherBreaks contains characters that only YAML treats as line breaks. kubectl writes them into quoted strings, and indents
-// the text after them.
-const otherBreaks = "\u0085\u2028\u2029"
-
-var errOtherBreak = errors.New("has text at the start of a line after U+0085, U+2028 or U+2029, which must be escaped")
-
-// hidesLine reports whether text at the start of a line follows one of the otherBreaks. The reader could overlook a document
-// there, because it only looks at the text after a line feed.
-func hidesLine(text []byte) bool {
-	for {
-		i := bytes.IndexAny(text, otherBreaks)
-		if i < 0 {
-			return false
-		}
-		text = bytes.TrimLeft(text[i:], otherBreaks)
-		if len(text) > 0 && bytes.IndexByte([]byte(" '\n"), text[0]) < 0 {
-			return true
-		}
-	}
-}
-
-// addText adds the objects of a JSON or YAML document that begins after the given number of lines.
-func (c *Cluster) addText(text []byte, line int, at Place) error {
-	start := contentStart(text)
-	if !looksLikeJSON(text[start:]) {
-		return c.addYAML(text, line, at)
-	}
-	line += bytes.Count(text[:start], []byte("\n"))
-	if err := checkJSON(text[start:], line); err != nil {
-		return err
-	}
-	return c.addDocument(text[start:], at)
-}
-
-// checkJSON returns an error with the line and column of the first mistake. The text begins after the given number of
-// lines.
-func checkJSON(text []byte, line int) error {
-	if json.Valid(text) {
-		return nil
-	}
-	var raw json.RawMessage
-	err := json.Unmarshal(text, &raw)
-	var syntax *json.SyntaxError
-	if !errors.As(err, &syntax) {
-		return err
-	}
-	before := text[:min(max(0, int(syntax.Offset)-1), len(text))]
-	line += bytes.Count(before, []byte("\n"))
-	column := len(before) - bytes.LastIndexByte(before, '\n')
-	return fmt.Errorf("line %d, column %d: %w", line+1, column, err)
-}
-
-// shiftLine adds a number of lines to the line number in a YAML error.
-func shiftLine(message string, line int) string {
-	const prefix = "yaml: line "
-	_, rest, ok := strings.Cut(message, prefix)
-	if !ok {
-		return message
-	}
-	number, rest, _ := strings.Cut(rest, ":")
-	n, err := strconv.Atoi(number)
-	if err != nil {
-		return message
-	}
-	return fmt.Sprintf("line %d:%s", n+line, rest)
 }

@@ -157,6 +157,15 @@ func TestForms(t *testing.T) {
 					"      note: |\n        items:\n        - kind: Pod\n        ---\n        *x &x\n", podYAML, revisionYAML,
 			},
 		},
+		{"JSON array", "what jq .items prints", []string{indented("[" + allJSON + "]"), "[]"}},
+		{"arrays of lists", "what jq -s prints", []string{"[" + listJSON + "]\n[[" + podJSON + "]]"}},
+		{"YAML array", "what yq .items prints", []string{items(daemonSetYAML, nodeYAML, podYAML, revisionYAML)}},
+		{
+			"appended lists", "kubectl prints no marker",
+			[]string{"apiVersion: v1\nitems:\n" + items(daemonSetYAML, nodeYAML) + "kind: List\nmetadata: {}\napiVersion: v1\nitems:\n" + items(podYAML, revisionYAML) + "kind: List\n"},
+		},
+		{"appended objects", "they can have different formats", []string{daemonSetYAML + nodeYAML + indented(podJSON) + revisionYAML}},
+		{"appended files of Windows", "each has a byte order mark", []string{"\ufeff" + daemonSetYAML + "\ufeff" + nodeYAML, podYAML, revisionYAML}},
 		{"JSON list", "what kubectl get -o json prints", []string{listJSON}},
 		{"JSON list, indented", "kubectl indents by four", []string{indented(listJSON)}},
 		{"JSON objects one after the other", "what jq prints", []string{daemonSetJSON + nodeJSON + "\n" + podJSON + "\n\n" + revisionJSON}},
@@ -244,6 +253,11 @@ func TestForms(t *testing.T) {
 	}
 }
 
+const (
+	indentHint     = `; check the indentation, and put values that contain ": " in quotes`
+	textAfterValue = "did not find expected <document start>; the value above ends before this line, so check the indentation of its first line"
+)
+
 func TestSyntaxErrors(t *testing.T) {
 	tests := []struct {
 		name, why, give, want string
@@ -252,26 +266,35 @@ func TestSyntaxErrors(t *testing.T) {
 		{"cut off in a string", "", "apiVersion: v1\nitems:\n" + items(podYAML) + "- kind: \"Po", "document 1: line 8: found unexpected end of stream"},
 		{"cut off JSON", "", `{"apiVersion":"v1","items":[{"kind":"P`, "document 1: line 1, column 38: unexpected end of JSON input"},
 		{"JSON syntax", "", "{\"apiVersion\":\"v1\",\n\n \"items\":[{,}]}", "document 1: line 3, column 12: invalid character ',' looking for beginning of object key string"},
-		{"second document", "numbers count from the start of the file", podYAML + "---\n# comment\na: b\n c: d\n", "document 2: line 9: mapping values are not allowed in this context"},
+		{"second document", "numbers count from the start of the file", podYAML + "---\n# comment\na: b\n c: d\n", "document 2: line 9: mapping values are not allowed in this context" + indentHint},
 		{"empty documents count", "a marker starts a document even if it is empty", "---\n" + podYAML + "---\n---\n[", "document 3: line 9: did not find expected node content"},
 		{"comments before the first marker", "they are not a document", "# dump\n---\n[", "document 1: line 3: did not find expected node content"},
 		{"third JSON object", "each object is a document", nodeJSON + "\n" + podJSON + "\n{\"a\":}", "document 3: line 3, column 6: invalid character '}' looking for beginning of value"},
 		{"JSON after a marker", "numbers count from the start of the file", podYAML + "---\n\n{\"a\":\n}", "document 2: line 9, column 1: invalid character '}' looking for beginning of value"},
 		{"rest after JSON", "dsplan must not ignore it", nodeJSON + " xyz", "document 2: is not an object"},
-		{"rest after braces", "the parser stops at the brace, and would ignore the rest", "{apiVersion: v1, kind: Node, metadata: {name: a}}\nrest: 1\n", "document 1: line 1: did not find expected '-' indicator"},
-		{"entry after braces", "the parser would ignore the entry", "{apiVersion: v1, kind: Node, metadata: {name: a}}\n- {}\n", "document 1: must contain exactly one value"},
-		{"rest after an indented object", "the parser stops at the first line that is less indented", "\n  apiVersion: v1\n  kind: Node\nrest: 1\n", "document 1: line 3: did not find expected '-' indicator"},
-		{"entry after an indented object", "the parser would ignore the entry", "  apiVersion: v1\n  kind: Node\n- a\n", "document 1: must contain exactly one value"},
-		{"object on the line of the marker", "YAML does not allow it", "--- apiVersion: v1\nkind: Node\n", "document 1: yaml: mapping values are not allowed in this context"},
+		{"rest after braces", "the parser stops at the brace, and would ignore the rest", "{apiVersion: v1, kind: Node, metadata: {name: a}}\nrest: 1\n", "document 1: line 2: " + textAfterValue},
+		{"entry after braces", "the parser would ignore the entry", "{apiVersion: v1, kind: Node, metadata: {name: a}}\n- {}\n", "document 1: line 2: " + textAfterValue},
+		{"rest after an indented object", "the parser stops at the first line that is less indented", "\n  apiVersion: v1\n  kind: Node\nrest: 1\n", "document 1: line 4: " + textAfterValue},
+		{"entry after an indented object", "the parser would ignore the entry", "  apiVersion: v1\n  kind: Node\n- a\n", "document 1: line 3: " + textAfterValue},
+		{"object on the line of the marker", "YAML does not allow it", "--- apiVersion: v1\nkind: Node\n", "document 1: line 1: mapping values are not allowed in this context" + indentHint},
 		{"no object", "", "hello\n", "document 1: is not an object"},
-		{"array", "", "- a\n", "document 1: is not an object"},
+		{"log without an end", "the namespaces after it are missing", nodeJSON + "\n==== START logs for container c of pod a/b ====\nx", "line 2: the log has no END line; the dump may be cut off"},
+		{"appended to a list that is cut off", "", "apiVersion: v1\nitems:\n" + items(podYAML) + nodeYAML, "document 1: has no kind; it may be cut off"},
+		{
+			"item without its dash", "it would replace the item above", "apiVersion: v1\nkind: List\nitems:\n" + item(podYAML) + " " + item(nodeYAML)[1:],
+			`document 1: line 10: kind is already in line 5; separate objects with "---", and begin each item of a list with "- "`,
+		},
+		{"items twice in JSON", "the first ones would be lost", `{"apiVersion":"v1","kind":"List","items":[],"items":[]}`, "document 1: has items twice; give each object its own braces"},
+		{"template", "", nodeYAML + "  uid: {{ .Values.uid }}\n", "document 1: line 5: a key must be text; if this is {{ an action }}, render the template first, for example with helm template"},
+		{"indentation", "the parser names the first line of the mapping", nodeYAML + "  labels:\n    a: \"b\"\n   c: d\n  uid: x\n", "document 1: line 7: did not find expected key" + indentHint},
+		{"after a message", "lines keep their numbers", "Warning: a: b\n" + nodeYAML + "  uid: .inf\n", `document 1: line 6: ".inf" is no value of JSON; put it in quotes`},
 		{"no kind", "a plan could need the object", "apiVersion: v1\nmetadata: {}\n", "document 1: has no kind; it may be cut off"},
 		{"kind of another type", "", `{"apiVersion":"v1","kind":7}`, "document 1: has no kind; it may be cut off"},
 		{"no apiVersion", "several groups can have the same kind", "kind: Pod\n", "document 1: has no apiVersion"},
 		{"items is no list", "", "apiVersion: v1\nkind: List\nitems: {a: b}\n", "document 1: items is not a list"},
 		{"items in items is no list", "", `{"apiVersion":"v1","kind":"List","items":[{"apiVersion":"v1","kind":"PodList","items":7}]}`, "document 1: items[0].items is not a list"},
-		{"tab", "", "a:\n\t- b\n", "document 1: line 2: found character that cannot start any token"},
-		{"binary", "", "\x7fELF\x02\x01\x01\x00\x00\n\x90", "document 1: yaml: control characters are not allowed"},
+		{"tab", "", "a:\n\t- b\n", "document 1: line 2: found character that cannot start any token; indent with spaces, not with tabs"},
+		{"binary", "", "\x7fELF\x02\x01\x01\x00\x00\n\x90", "document 1: line 1: control characters are not allowed"},
 		{"gzip", "the message contains the solution", "\x1f\x8b\x08\x00", "document 1: is compressed; unpack it first: gzip -dc FILE | dsplan plan -f -"},
 		{"half a character of UTF-16", "", "\xff\xfea", ""},
 	}
@@ -284,9 +307,6 @@ func TestSyntaxErrors(t *testing.T) {
 				return
 			}
 			require.EqualError(t, err, "dump: "+tt.want, tt.why)
-			var syntax *dump.SyntaxError
-			require.ErrorAs(t, err, &syntax)
-			assert.Equal(t, "dump", syntax.File)
 		})
 	}
 }

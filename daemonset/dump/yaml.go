@@ -6,123 +6,119 @@ import (
 	"fmt"
 	"slices"
 
-	"k8s.io/apimachinery/pkg/util/yaml"
+	"github.com/daemonplan/daemonplan/internal/yamltext"
 )
 
 // The YAML package needs more than 30 times the size of a document.
 const (
 	maxWhole     = 8 << 20  // bytes of a document that is converted as a whole
-	maxExpansion = 32 << 20 // bytes that aliases may add; the YAML package only limits the number of values
+	maxExpansion = 32 << 20 // bytes that aliases may add to a file
+	maxGrowth    = 100      // times its size that aliases may add to a document or item
+	maxDepth     = 500
 )
 
 var (
-	errLarge  = fmt.Errorf("is more than %d MiB of YAML, but not a list as kubectl prints it; convert it to JSON", maxWhole>>20)
-	errBomb   = fmt.Errorf("its aliases may expand to more than %d MiB", maxExpansion>>20)
-	errNotOne = errors.New("must contain exactly one value")
+	errLarge     = fmt.Errorf("is more than %d MiB of YAML, but not a list as kubectl prints it; convert it to JSON", maxWhole>>20)
+	errExpansion = fmt.Errorf("aliases expand to more than %d MiB; write the values out", maxExpansion>>20)
+	errNotOne    = errors.New("must contain exactly one value")
 )
 
-// addYAML adds the objects of a YAML document that begins after the given number of lines.
-func (c *Cluster) addYAML(text []byte, line int, at Place) error {
-	if hidesLine(text) {
-		return errOtherBreak
+func (d *decoder) yamlDocument(p part) content {
+	if hidesLine(p.text) {
+		return content{err: errOtherBreak}
 	}
-	var listErr error
-	if parts := splitList(text); len(parts.items) > 0 {
-		invalid := len(c.invalid)
-		if listErr = c.addParts(text, parts, line, at); listErr == nil {
-			return nil
+	if list := splitList(p.text); len(list.items) > 0 {
+		// After an error the whole document may still be valid, because an item can contain an alias of another item.
+		if found := d.yamlList(p, list); found.err == nil || len(p.text) > maxWhole {
+			return found
 		}
-		// The whole document may still be valid, because an item can contain an alias of another item. Objects that were
-		// added already are ignored.
-		c.invalid = c.invalid[:invalid]
 	}
-	object, err := toJSON(text)
+	return convert(p, d.value)
+}
+
+// yamlList decodes the items of a list one by one, because this takes much less memory than the whole list.
+func (d *decoder) yamlList(p part, list listParts) content {
+	frame, err := list.frameToJSON()
+	if err != nil {
+		return content{err: err}
+	}
+	h, err := readHeader(frame, p.implied)
+	if err != nil {
+		return content{err: err}
+	}
+	implied, ok := h.itemHeader(p.implied)
 	switch {
-	case errors.Is(err, errLarge) && listErr != nil:
-		return listErr
-	case err != nil:
-		return errors.New(shiftLine(err.Error(), line))
+	case !ok && h.isNeeded():
+		return convert(p, d.value)
+	case !ok:
+		return content{}
 	}
-	return c.addDocument(object, at)
+	return decodeAll(p.items(slices.All(list.items), implied), func(item part) content {
+		found := convert(item, func(item part) content {
+			var err error
+			if item.text, err = unwrapItem(item.text); err != nil {
+				return content{err: err}
+			}
+			return d.item(item)
+		})
+		if found.err != nil {
+			found.err = fmt.Errorf("%s: %w", item.place.Item, found.err)
+		}
+		return found
+	})
 }
 
-// addParts adds the items of a list one by one, because this takes much less memory than the whole list.
-func (c *Cluster) addParts(text []byte, parts listParts, line int, at Place) error {
-	frame, err := parts.frameToJSON()
+// convert converts a part from YAML to JSON, and decodes that.
+func convert(p part, decode func(part) content) content {
+	converted, notes, err := toJSON(p.text, p.place.Line)
 	if err != nil {
-		return err
+		return content{err: err}
 	}
-	h, err := readHeader(frame, header{})
-	if err != nil {
-		return err
+	const mostForQuotes = 3 // times the size of the YAML text
+	expansion := max(0, len(converted)-mostForQuotes*len(p.text))
+	p.text = converted
+	found := decode(p)
+	found.expansion += expansion
+	if len(found.entries) > 0 {
+		found.notes = append(found.notes, notes...)
 	}
-	inherited, ok := h.itemHeader()
-	if !ok {
-		return nil
-	}
-	for i, item := range parts.items {
-		at.Item = fmt.Sprintf("items[%d]", i)
-		object, err := itemToJSON(item)
-		if err != nil {
-			line += bytes.Count(text[:offsetIn(text, item)], []byte("\n"))
-			return fmt.Errorf("%s: %s", at.Item, shiftLine(err.Error(), line))
-		}
-		if err := c.addItem(object, inherited, at); err != nil {
-			return err
-		}
-	}
-	return nil
+	return found
 }
 
-// toJSON converts a YAML document. Line numbers in errors count from its start.
-func toJSON(text []byte) ([]byte, error) {
+// toJSON converts a YAML value that begins in the given line of its file. The notes name repeated keys.
+func toJSON(text []byte, line int) (converted []byte, notes []string, err error) {
 	if len(text) > maxWhole {
-		return nil, errLarge
+		return nil, nil, errLarge
 	}
-	if !expandsWithin(text, maxExpansion) && !isFreeOfAliases(text) {
-		return nil, errBomb
-	}
-	wrapped, ok := wrap(text)
-	if !ok {
-		object, err := yaml.ToJSON(text)
-		return bytes.TrimSpace(object), err
-	}
-	array, err := yaml.ToJSON(wrapped)
+	value, err := yamltext.Parse(text, line, yamltext.Limits{Depth: maxDepth, AliasBytes: min(maxGrowth*len(text), maxExpansion)})
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	return onlyElement(array)
+	w := jsonWriter{text: make([]byte, 0, len(text))}
+	w.value(value)
+	return w.text, w.notes, w.err
 }
 
-// wrap puts a document into a sequence, if the parser would otherwise ignore a part of it. The parser stops after a
-// value in brackets and after an indented value. Lines keep their numbers if there is a line before the value.
-func wrap(text []byte) ([]byte, bool) {
-	start := contentStart(text)
-	if start == len(text) {
-		return nil, false
-	}
-	lines := bytes.Count(text[:start], []byte("\n"))
-	lineStart := bytes.LastIndexByte(text[:start], '\n') + 1
-	switch {
-	case bytes.IndexByte([]byte("{[&!"), text[start]) >= 0:
-		return slices.Concat(bytes.Repeat([]byte("\n"), lines), []byte("- "), text[start:]), true
-	case start > lineStart && !startsDocument(text[lineStart:]):
-		return slices.Concat(bytes.Repeat([]byte("\n"), max(0, lines-1)), []byte("-\n"), text[lineStart:]), true
-	}
-	return nil, false
-}
+// otherBreaks contains characters that only YAML treats as line breaks. kubectl writes them into quoted strings, and indents
+// the text after them.
+const otherBreaks = "\u0085\u2028\u2029"
 
-// onlyElement returns the element of an array that has one element.
-func onlyElement(array []byte) ([]byte, error) {
-	var only []byte
-	for i, element := range elements(bytes.TrimSpace(array)) {
-		if i > 0 {
-			return nil, errNotOne
+var errOtherBreak = errors.New("has text at the start of a line after U+0085, U+2028 or U+2029, which must be escaped")
+
+// hidesLine reports whether text at the start of a line follows one of the otherBreaks. The reader could overlook a document
+// there, because it only looks at the text after a line feed.
+func hidesLine(text []byte) bool {
+	if bytes.IndexByte(text, 0xc2) < 0 && bytes.IndexByte(text, 0xe2) < 0 { // their first bytes, because IndexAny is slow
+		return false
+	}
+	for {
+		i := bytes.IndexAny(text, otherBreaks)
+		if i < 0 {
+			return false
 		}
-		only = element
+		text = bytes.TrimLeft(text[i:], otherBreaks)
+		if len(text) > 0 && bytes.IndexByte([]byte(" '\n"), text[0]) < 0 {
+			return true
+		}
 	}
-	if only == nil {
-		return nil, errNotOne
-	}
-	return only, nil
 }

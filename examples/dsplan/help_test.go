@@ -37,6 +37,9 @@ func TestHelpKnowsEveryWord(t *testing.T) {
 			if strings.HasSuffix(file, "_test.go") || strings.HasPrefix(filepath.Base(file), "defaults") { // defaults of the API server
 				continue
 			}
+			if filepath.Base(filepath.Dir(file)) == "dump" { // it has kinds and field values, but no reasons
+				continue
+			}
 			content, err := os.ReadFile(file)
 			require.NoError(t, err)
 			for _, word := range tt.word.FindAllString(string(content), -1) {

@@ -1,0 +1,105 @@
+package dump
+
+import (
+	"bytes"
+	"fmt"
+	"regexp"
+	"strings"
+)
+
+// maxMatched is the most bytes of a line that patterns look at, because a JSON dump can be one line.
+const maxMatched = 200
+
+var (
+	// failure matches the messages that mean that objects can be missing.
+	failure = regexp.MustCompile(`^(Error from server|[Ee]rror: |Unable to connect|The connection to the server)`)
+	// message matches the other lines that kubectl, Helm and terminals put between objects.
+	message = regexp.MustCompile(`^([IWEF]\d{4} \d\d:|(?i:warning): |\w+\.go:\d+: |No resources found|Cluster info dumped|` +
+		`(Pulled|Digest): |(HOOKS|MANIFEST):\n|\$ |` + "```)")
+	// data matches lines that can belong to an object, and firstData those that usually begin one.
+	data      = regexp.MustCompile(`^([\s{}\[\]#%"'&!?|>-]|\.\.\.\s|[a-z][\w.-]*\s*:\s)`)
+	firstData = regexp.MustCompile(`^(---|[{\[#]|- |(apiVersion|kind|items|metadata):)`)
+)
+
+// removeMessages empties the lines of a text that are messages or logs, so that other lines keep their numbers. It
+// overwrites the text. The notes say what it removed.
+func removeMessages(text []byte) (rest []byte, notes []string, err error) {
+	var messages, failures skippedLines
+	preamble, logs := endOfPreamble(text), 0
+	rest = text[:0]
+	for at := 0; at < len(text); {
+		end := lineEnd(text, at)
+		line := text[at:min(end, at+maxMatched)]
+		switch {
+		case bytes.HasPrefix(line, []byte("==== START logs for ")):
+			if end = endOfLog(text, at); end < 0 {
+				return nil, nil, fmt.Errorf("line %d: the log has no END line; the dump may be cut off", countLines(rest)+1)
+			}
+			logs++
+		case line[0] == ' ' || line[0] == '\n' || at >= preamble && !isMessage(line):
+			rest, at = append(rest, text[at:end]...), end
+			continue
+		case failure.Match(line):
+			failures.add(line)
+		default:
+			messages.add(line)
+		}
+		for range countLines(text[at:end]) {
+			rest = append(rest, '\n')
+		}
+		at = end
+	}
+	notes = append(failures.note("objects can be missing; skipped error messages"), messages.note("skipped messages")...)
+	if logs > 0 {
+		notes = append(notes, fmt.Sprintf("skipped logs of containers: %d", logs))
+	}
+	return rest, notes, nil
+}
+
+func isMessage(line []byte) bool { return message.Match(line) || failure.Match(line) }
+
+// endOfPreamble returns the length of the text above the first object. Any tool can write there, such as a plugin for
+// credentials. It returns 0 if no object follows, so that the parser reports the text.
+func endOfPreamble(text []byte) int {
+	at := 0
+	for line := range bytes.Lines(text) {
+		start := line[:min(len(line), maxMatched)]
+		switch {
+		case firstData.Match(start):
+			return at
+		case line[0] != '\n' && data.Match(start) && !isMessage(start):
+			return 0
+		}
+		at += len(line)
+	}
+	return 0
+}
+
+// endOfLog returns where a log of kubectl cluster-info dump ends, or -1. The end marker can be in the middle of a line,
+// because a log need not end with a line feed.
+func endOfLog(text []byte, start int) int {
+	marker := bytes.Replace(bytes.TrimSpace(text[start:lineEnd(text, start)]), []byte("START"), []byte("END"), 1)
+	i := bytes.Index(text[start:], marker)
+	if i < 0 {
+		return -1
+	}
+	return lineEnd(text, start+i)
+}
+
+type skippedLines struct {
+	count int
+	first string
+}
+
+func (s *skippedLines) add(line []byte) {
+	if s.count++; s.count == 1 {
+		s.first = strings.TrimSpace(string(line))
+	}
+}
+
+func (s *skippedLines) note(what string) []string {
+	if s.count == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("%s: %d, such as %q", what, s.count, s.first)}
+}

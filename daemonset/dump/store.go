@@ -1,0 +1,69 @@
+package dump
+
+import (
+	"fmt"
+	"reflect"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+)
+
+// store adds decoded objects.
+func (c *Cluster) store(found content) {
+	if c.known == nil {
+		c.known = map[identity]*entry{}
+		c.pods = map[string][]*corev1.Pod{}
+		c.revisions = map[string][]*appsv1.ControllerRevision{}
+	}
+	for _, e := range found.invalid {
+		if e.Kind == eventKind { // no plan needs it
+			c.notes = append(c.notes, e.Error()+"; the event is skipped")
+		} else {
+			c.invalid = append(c.invalid, e)
+		}
+	}
+	for _, e := range found.entries {
+		if first, ok := c.known[e.id]; ok {
+			c.storeAgain(first, e)
+		} else {
+			c.storeNew(e)
+		}
+	}
+}
+
+func (c *Cluster) storeNew(e *entry) {
+	c.known[e.id] = e
+	switch obj := e.object.(type) {
+	case *appsv1.DaemonSet:
+		c.daemonSets = append(c.daemonSets, obj)
+	case *corev1.Node:
+		c.nodes = append(c.nodes, obj)
+	case *corev1.Pod:
+		c.pods[obj.Namespace] = append(c.pods[obj.Namespace], obj)
+	case *appsv1.ControllerRevision:
+		c.revisions[obj.Namespace] = append(c.revisions[obj.Namespace], obj)
+	case *corev1.Event:
+		c.events = append(c.events, obj)
+	}
+}
+
+// storeAgain keeps the newer copy of an object.
+func (c *Cluster) storeAgain(first, second *entry) {
+	if equality.Semantic.DeepEqual(first.object, second.object) {
+		return
+	}
+	keep, err := newer(first.object, second.object)
+	if err != nil {
+		c.invalid = append(c.invalid, second.id.errorAt(second.place, fmt.Errorf("differs from the one in %s: %w", first.place, err)))
+		return
+	}
+	if first.id.kind != eventKind {
+		c.changed++
+	}
+	if keep == second.object {
+		// The lists point to the first object, so it takes the new value.
+		reflect.ValueOf(first.object).Elem().Set(reflect.ValueOf(keep).Elem())
+		first.place, first.text = second.place, second.text
+	}
+}
