@@ -92,7 +92,7 @@ func TestOtherPodsKeepTheirRequests(t *testing.T) {
 	got := map[string][]string{}
 	for _, ds := range clusterOfText(t, text.String()).DaemonSets() {
 		for _, pod := range ds.Objects.OtherPods {
-			requests := fit.Requests(pod)
+			requests := fit.Requests(&pod.Spec)
 			got[ds.Namespace] = append(got[ds.Namespace], fmt.Sprintf("%s %s %s", pod.Name, pod.Spec.NodeName, requests.Cpu()))
 		}
 	}
