@@ -120,7 +120,7 @@ func TestSimulateUsage(t *testing.T) {
 		want string
 	}{
 		{nil, "-f is missing"},
-		{[]string{"-f", fleet, "-o", "yaml"}, "want text or json or html"},
+		{[]string{"-f", fleet, "-o", "wide"}, "want text or json or yaml or html"},
 		{[]string{"-f", "a.jsonl"}, "a.jsonl holds several snapshots"},
 		{[]string{"-f", fleet, "-start", "30s-10s"}, "want a time such as 20s, or two such as 10s-30s"},
 		{[]string{"-f", fleet, "-image", "agent"}, "want container=image"},
@@ -137,7 +137,7 @@ func TestSimulateUsage(t *testing.T) {
 		{[]string{"-f", fleet, "-replace"}, "need -remove-after"},
 		{[]string{"-f", fleet, "-period=1h"}, "-period needs -join"},
 		{[]string{"-f", fleet, "-bind", "5"}, "want a duration such as 90s"},
-		{[]string{"-f", fleet, "more"}, `unexpected argument "more"`},
+		{[]string{"-f", fleet, "agent", "more"}, `unexpected argument "more"`},
 		{[]string{"-f", fleet, "-now", "noon"}, "want a time such as"},
 	} {
 		got := dsplan("", append([]string{"simulate"}, tt.args...)...)

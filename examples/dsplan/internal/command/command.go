@@ -23,6 +23,13 @@ type Streams struct {
 	Err io.Writer
 }
 
+func commands() map[string]func(*run, []string) error {
+	return map[string]func(*run, []string) error{
+		"plan": runPlan, "explain": runExplain, "status": runStatus, "simulate": runSimulate, "diff": runDiff,
+		"help": runHelp, "-h": runHelp, "-help": runHelp, "--help": runHelp,
+	}
+}
+
 // Run runs a command line without the name of the program, and returns the exit status. "dsplan help COMMAND" lists the
 // statuses of a command. Plans use the time that now returns, unless the flag -now sets another time.
 func Run(args []string, s Streams, now func() time.Time) int {
@@ -31,12 +38,8 @@ func Run(args []string, s Streams, now func() time.Time) int {
 		say(r.progress, commandHelp("dsplan"))
 		return exitUsage
 	}
-	commands := map[string]func(*run, []string) error{
-		"plan": runPlan, "explain": runExplain, "status": runStatus, "simulate": runSimulate, "diff": runDiff,
-		"help": runHelp, "-h": runHelp, "-help": runHelp, "--help": runHelp,
-	}
 	name := args[0]
-	command, ok := commands[name]
+	command, ok := commands()[name]
 	if !ok {
 		return r.misused("dsplan help", fmt.Errorf("unknown command %q", name))
 	}

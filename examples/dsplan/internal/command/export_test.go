@@ -1,7 +1,9 @@
 package command
 
 import (
+	"flag"
 	"io"
+	"time"
 
 	"github.com/daemonplan/daemonplan/daemonset/simulate"
 )
@@ -17,6 +19,25 @@ func ShowProgress(w io.Writer, activity string, run func(err io.Writer, report f
 	run(p, func(s simulate.Progress) { p.simulated.Store(&s) })
 	p.clear()
 }
+
+// FlagNames returns the names of all flags of a command, without aliases.
+func FlagNames(command string) []string {
+	r := newRun(Streams{Out: io.Discard, Err: io.Discard}, time.Now)
+	_ = commands()[command](r, []string{"-h"})
+	var names []string
+	r.VisitAll(func(f *flag.Flag) { names = append(names, f.Name) })
+	return names
+}
+
+// ParseNow returns the time for a value of -now.
+func ParseNow(text string) (time.Time, error) {
+	f := newFlags(time.Now)
+	err := f.setNow(text)
+	return f.now, err
+}
+
+// JSONToYAML converts one line of the output.
+var JSONToYAML = jsonToYAML
 
 // Outputs contains a value of the JSON output of each command.
 var Outputs = map[string]any{

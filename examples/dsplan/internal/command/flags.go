@@ -4,8 +4,6 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"io"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -16,12 +14,14 @@ import (
 	"github.com/daemonplan/daemonplan/rollout"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 	appsv1 "k8s.io/api/apps/v1"
+	"k8s.io/apimachinery/pkg/util/validation"
 )
 
 // The values of the flag -o.
 const (
 	textOutput = "text"
 	jsonOutput = "json"
+	yamlOutput = "yaml"
 	htmlOutput = "html" // only for simulate
 )
 
@@ -33,100 +33,95 @@ const linesSuffix = ".jsonl"
 // flags contains the flags of all commands. A command adds its own flags to the FlagSet before it calls parse.
 type flags struct {
 	*flag.FlagSet
-	acceptsNodes bool     // for explain; other commands have only flags
-	outputs      []string // accepted by -o
+	acceptsNodes bool              // for explain; in other commands, a plain argument names a DaemonSet
+	outputs      []string          // accepted by -o
+	fileFlags    []string          // the names of the flags for one file
+	given        map[string]string // the values so far, to find repeated flags
+	warnings     []string
 
-	files     []string
-	daemonSet string // namespace/name, or a name in any namespace; empty for all
-	namespace string // empty without -n
-	now       time.Time
-	burst     int
-	policy    func(*appsv1.DaemonSet) (rollout.Policy, error)
-	output    string
-	nodes     []string // the arguments that are not flags
+	files         []string
+	daemonSet     string // namespace/name, or a name in any namespace; empty for all
+	namespace     string // empty without -n
+	allNamespaces bool
+	recursive     bool
+	now           time.Time
+	nowFromDump   bool // each snapshot sets now
+	burst         int
+	policyFile    string // empty for the annotation
+	policy        func(*appsv1.DaemonSet) (rollout.Policy, error)
+	output        string
+	nodes         []string
 }
 
 func newFlags(now func() time.Time) *flags {
 	f := &flags{
-		FlagSet: flag.NewFlagSet("dsplan", flag.ContinueOnError), outputs: []string{textOutput, jsonOutput},
-		now: now(), policy: policy.FromAnnotation(policy.Annotation),
+		FlagSet: flag.NewFlagSet("dsplan", flag.ContinueOnError), outputs: []string{textOutput, jsonOutput, yamlOutput},
+		given: map[string]string{}, now: now(), policy: policy.FromAnnotation(policy.Annotation),
 	}
-	f.SetOutput(io.Discard)
 	f.StringVar(&f.output, "o", textOutput, "")
-	f.StringVar(&f.namespace, "n", "", "")
+	f.BoolVar(&f.allNamespaces, "A", false, "")
+	f.BoolVar(&f.recursive, "R", true, "")
 	f.IntVar(&f.burst, "burst", daemonset.DefaultBurst, "")
+	f.fileVar(&f.policyFile, "policy")
+	f.Func("now", "", f.setNow)
 	f.Func("f", "", func(name string) error {
 		f.files = append(f.files, name)
 		return nil
 	})
-	f.Func("ds", "", func(name string) error {
-		switch {
-		case !isDaemonSetName(name):
-			return errors.New("want namespace/name, or a name")
-		case f.daemonSet != "":
-			return errors.New("it is given twice")
+	f.Func("n", "", func(name string) error {
+		if f.namespace = name; len(validation.IsDNS1123Label(name)) > 0 {
+			return errors.New("want the name of one namespace")
 		}
-		f.daemonSet = name
 		return nil
 	})
-	f.Func("policy", "", func(file string) error {
-		data, err := os.ReadFile(file)
-		if err != nil {
-			return err
-		}
-		parsed, err := policy.Parse(data)
-		f.policy = parsed.Policy
-		return err
-	})
-	f.Func("now", "", func(text string) error {
-		var err error
-		if f.now, err = time.Parse(time.RFC3339, text); err != nil {
-			return errors.New("want a time such as 2006-01-02T15:04:05Z")
+	f.Func("ds", "", func(name string) error {
+		if f.daemonSet = name; !isDaemonSetName(name) {
+			return errors.New("want namespace/name, or a name")
 		}
 		return nil
 	})
 	return f
 }
 
-// parse parses a command line. Nodes and flags can come in any order.
-func (f *flags) parse(args []string) error {
-	for {
-		if err := f.Parse(args); err != nil {
-			return err
-		}
-		if f.NArg() == 0 {
-			return f.validate()
-		}
-		f.nodes, args = append(f.nodes, f.Arg(0)), f.Args()[1:]
-	}
-}
-
 func (f *flags) validate() error {
+	_, hasPolicy := f.given["policy"]
 	switch {
-	case len(f.files) == 0 && len(f.nodes) > 0:
-		return fmt.Errorf("-f is missing; files are given as -f %s", f.nodes[0])
 	case len(f.files) == 0:
 		return errors.New("-f is missing; want a file, or - for standard input")
 	case slices.Contains(f.files, ""):
 		return errors.New("-f is empty")
-	case len(f.nodes) > 0 && !f.acceptsNodes:
-		return fmt.Errorf("unexpected argument %q", f.nodes[0])
+	case hasPolicy && f.policyFile == "":
+		return errors.New("-policy is empty")
+	case !f.recursive:
+		return errors.New("-R cannot be turned off; name the files instead of their directory")
 	case f.burst < 1:
 		return fmt.Errorf("-burst is %d; want at least 1", f.burst)
 	case !slices.Contains(f.outputs, f.output):
 		return fmt.Errorf("-o is %q; want %s", f.output, strings.Join(f.outputs, " or "))
 	}
-	first := slices.Index(f.files, standardInput)
-	if first >= 0 && slices.Contains(f.files[first+1:], standardInput) {
-		return errors.New("-f - is given twice")
+	return f.validateNamespace()
+}
+
+func (f *flags) validateNamespace() error {
+	switch namespace, _, hasBoth := strings.Cut(f.daemonSet, "/"); {
+	case f.namespace == "":
+	case f.allNamespaces:
+		return errors.New("-n and -A contradict each other; use one of them")
+	case hasBoth && namespace != f.namespace:
+		return fmt.Errorf("-n is %s, but %q names the namespace %q", f.namespace, f.daemonSet, namespace)
 	}
 	return nil
 }
 
+func hasLines(file string) bool { return strings.HasSuffix(file, linesSuffix) }
+
+// singleFiles returns the paths of -f that together are one snapshot.
+func (f *flags) singleFiles() []string { return slices.DeleteFunc(slices.Clone(f.files), hasLines) }
+
 // requireSingle returns an error if a file contains several snapshots.
 func requireSingle(files ...string) error {
 	for _, file := range files {
-		if strings.HasSuffix(file, linesSuffix) {
+		if hasLines(file) {
 			return fmt.Errorf("%s holds several snapshots; this command needs a single one", file)
 		}
 	}
@@ -143,8 +138,11 @@ func isDaemonSetName(text string) bool {
 	return namespace != "" && (!hasBoth || name != "") && !strings.Contains(name, "/")
 }
 
-// selects reports whether the flag -ds selects a DaemonSet. The name contains the namespace.
+// selects reports whether the flags -n and -ds select a DaemonSet. The name contains the namespace.
 func (f *flags) selects(name string) bool {
+	if f.namespace != "" && !strings.HasPrefix(name, f.namespace+"/") {
+		return false
+	}
 	return f.daemonSet == "" || name == f.daemonSet || !strings.Contains(f.daemonSet, "/") && strings.HasSuffix(name, "/"+f.daemonSet)
 }
 
@@ -170,5 +168,8 @@ func (f *flags) shareVar(target *float64, name string) {
 	})
 }
 
-// fileVar defines a flag for one file.
-func (f *flags) fileVar(target *string, name string) { f.StringVar(target, name, "", "") }
+// fileVar defines a flag for one file, which can be the standard input.
+func (f *flags) fileVar(target *string, name string) {
+	f.StringVar(target, name, "", "")
+	f.fileFlags = append(f.fileFlags, name)
+}

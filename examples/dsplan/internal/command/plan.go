@@ -3,8 +3,6 @@ package command
 import (
 	"fmt"
 	"io"
-	"slices"
-	"strings"
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/dump"
@@ -47,12 +45,11 @@ func runPlan(r *run, args []string) error {
 
 // planAll plans the DaemonSets of all files. Files with several snapshots come last.
 func (r *run) planAll(v view) {
-	isLines := func(file string) bool { return strings.HasSuffix(file, linesSuffix) }
-	if single := slices.DeleteFunc(slices.Clone(r.files), isLines); len(single) > 0 {
+	if single := r.singleFiles(); len(single) > 0 {
 		r.planEach(r.readDaemonSets(single), "", v)
 	}
 	for _, file := range r.files {
-		if isLines(file) {
+		if hasLines(file) {
 			r.planLines(file, v)
 		}
 	}
@@ -73,12 +70,15 @@ func (r *run) planLines(file string, v view) {
 				continue
 			}
 			name := fmt.Sprintf("%s: document %d", file, number)
+			r.printNotes(snapshot)
 			selected := r.selected(snapshot)
 			switch {
-			case len(selected) == 0 && r.daemonSet == "" && snapshot.Err() == nil:
+			case len(selected) == 0 && r.daemonSet+r.namespace == "" && snapshot.Err() == nil:
 				empty++
 			case len(selected) == 0:
 				r.reportEmpty(snapshot, name)
+			case !r.useTimeOf(snapshot, name):
+				continue
 			case len(snapshot.MissingKinds()) > 0:
 				incomplete++
 			}

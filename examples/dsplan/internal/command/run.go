@@ -22,15 +22,41 @@ type run struct {
 	progress *progress     // also the standard error
 	results  int           // DaemonSets with a result or an error
 	exit     int
+	asYAML   bool // printJSON converts its output
 }
 
 func newRun(s Streams, now func() time.Time) *run {
 	return &run{flags: newFlags(now), in: s.In, out: bufio.NewWriterSize(s.Out, 1<<16), progress: newProgress(s.Err)}
 }
 
+// parse parses a command line and prepares the run.
+func (r *run) parse(args []string) error {
+	if err := r.flags.parse(args); err != nil {
+		return err
+	}
+	return r.prepare()
+}
+
+// prepare does what the flags of all commands ask for, before a command reads the dump.
+func (r *run) prepare() error {
+	for _, warning := range r.warnings {
+		r.warn(warning)
+	}
+	if r.output == yamlOutput {
+		r.output, r.asYAML = jsonOutput, true
+	}
+	if r.policyFile == "" {
+		return nil
+	}
+	if err := r.open(r.policyFile, r.readPolicy); err != nil {
+		return fmt.Errorf("-policy %s: %w", displayName(r.policyFile), err)
+	}
+	return nil
+}
+
 // misused reports a wrong command line, and the command that explains the right one.
 func (r *run) misused(help string, err error) int {
-	r.warn(fmt.Sprintf("%v; see %q", err, help))
+	r.warn(fmt.Sprintf("%s; see %q", shorten(err), help))
 	return exitUsage
 }
 
@@ -59,20 +85,47 @@ func (r *run) show(activity string) {
 	r.progress.show(activity)
 }
 
-// read reads files into one snapshot. It reports every file that cannot be read, and then returns nil.
+// read reads files into one snapshot. It reports every file that cannot be read, and then returns nil. With
+// "-now dump", the snapshot of -f sets the planning time.
 func (r *run) read(files ...string) *dump.Cluster {
 	snapshot, complete := &dump.Cluster{}, true
 	for _, file := range files {
-		err := r.open(file, func(in io.Reader) error { return snapshot.Read(displayName(file), in) })
-		if err != nil {
+		if err := r.readInto(snapshot, file); err != nil {
 			r.report(err)
 			complete = false
 		}
 	}
-	if !complete {
+	r.printNotes(snapshot)
+	if !complete || slices.Equal(files, r.singleFiles()) && !r.useTimeOf(snapshot, describeFiles(files)) {
 		return nil
 	}
 	return snapshot
+}
+
+func (r *run) readInto(s *dump.Cluster, path string) error {
+	r.show("reading " + displayName(path))
+	defer r.progress.clear()
+	if path == standardInput {
+		return s.Read(displayName(path), r.in)
+	}
+	return s.ReadPath(path)
+}
+
+func (r *run) printNotes(s *dump.Cluster) {
+	for _, note := range s.Notes() {
+		r.warn(shorten(errors.New(note)))
+	}
+}
+
+// useTimeOf sets the planning time for "-now dump". It reports a snapshot without a time, and then returns false.
+func (r *run) useTimeOf(s *dump.Cluster, name string) bool {
+	if !r.nowFromDump {
+		return true
+	}
+	if r.now = s.Time().UTC(); r.now.IsZero() {
+		r.report(fmt.Errorf("-now dump: found no time in %s; give a time, such as -now 2006-01-02T15:04:05Z", name))
+	}
+	return !r.now.IsZero()
 }
 
 // open calls read with the content of a file or of the standard input.
@@ -97,13 +150,22 @@ func displayName(file string) string {
 	return file
 }
 
+// describeFiles names a few files, and counts many, so that their names do not hide the rest of a message.
+func describeFiles(files []string) string {
+	names := strings.Join(each(files, displayName), ", ")
+	if len(files) > 3 || len(files) > 1 && len(names) > maxMessage/4 {
+		return fmt.Sprintf("%d files", len(files))
+	}
+	return names
+}
+
 // readDaemonSets reads one snapshot and returns its selected DaemonSets. It reports errors.
 func (r *run) readDaemonSets(files []string) []dump.DaemonSet {
 	snapshot := r.read(files...)
 	if snapshot == nil {
 		return nil
 	}
-	name := strings.Join(each(files, displayName), ", ")
+	name := describeFiles(files)
 	selected := r.selected(snapshot)
 	if len(selected) == 0 {
 		r.reportEmpty(snapshot, name)
@@ -113,7 +175,7 @@ func (r *run) readDaemonSets(files []string) []dump.DaemonSet {
 	return selected
 }
 
-// selected returns the DaemonSets that the flag -ds selects.
+// selected returns the DaemonSets that the flags -n and -ds select.
 func (r *run) selected(s *dump.Cluster) []dump.DaemonSet {
 	return slices.DeleteFunc(s.DaemonSets(), func(ds dump.DaemonSet) bool { return !r.selects(nameOf(ds)) })
 }
@@ -122,6 +184,8 @@ func (r *run) selected(s *dump.Cluster) []dump.DaemonSet {
 func (r *run) reportEmpty(s *dump.Cluster, name string) {
 	err := s.Err()
 	switch {
+	case r.namespace != "":
+		r.report(fmt.Errorf("%s: has no %s in the namespace %s", name, strings.TrimSpace("DaemonSet "+r.daemonSet), r.namespace))
 	case r.daemonSet != "":
 		r.report(fmt.Errorf("%s: has no DaemonSet %s", name, r.daemonSet))
 	case err == nil:
@@ -145,17 +209,22 @@ func (r *run) printText(name, text string) {
 	say(r.out, "# "+name+"\n"+text)
 }
 
-// printJSON prints the result for a DaemonSet as one line.
+// printJSON prints the result for a DaemonSet as one line, or as one YAML document.
 func (r *run) printJSON(value any) {
 	r.progress.clear()
 	r.results++
 	var line strings.Builder
 	encoder := json.NewEncoder(&line)
 	encoder.SetEscapeHTML(false)
-	if err := encoder.Encode(value); err != nil {
+	err := encoder.Encode(value)
+	text := line.String()
+	if err == nil && r.asYAML {
+		text, err = jsonToYAML(text)
+	}
+	if err != nil {
 		r.report(err)
 	}
-	say(r.out, line.String())
+	say(r.out, text)
 }
 
 func nameOf(ds dump.DaemonSet) string { return oneLine(ds.Namespace + "/" + ds.Name) }

@@ -24,10 +24,6 @@ func runStatus(r *run, args []string) error {
 	v := &statusView{}
 	r.durationVar(&v.options.Deadline, "deadline", status.DefaultDeadline)
 	r.IntVar(&v.maxProblems, "problems", 10, "")
-	r.Func("troubles", "", func(text string) error {
-		r.warn("-troubles is deprecated; use -problems")
-		return r.Set("problems", text)
-	})
 	if err := r.parse(args); err != nil {
 		return err
 	}
