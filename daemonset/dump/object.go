@@ -72,7 +72,7 @@ func (d *decoder) objectOrList(p part, h header) content {
 		return d.object(p, h)
 	case !isList:
 		return content{}
-	case !isArray(h.items) && !isNull(h.items):
+	case !isArray(h.items) && !isNull(h.items) && stringOf(h.items) != "null": // Rancher quotes it
 		return content{err: fmt.Errorf("%s is not a list", strings.TrimPrefix(p.place.Item+".items", "."))}
 	case strings.Count(p.place.Item, "[") >= maxNesting:
 		return content{err: fmt.Errorf("%s: lists are nested more than %d deep", p.place.Item, maxNesting)}

@@ -39,6 +39,7 @@ func TestSkippedTextIsNoted(t *testing.T) {
 			`f: line 13: "name" replaces the value in line 12, as in kubectl; write it only once`,
 		},
 		{"invalid event", `{"apiVersion":"v1","kind":"Event"}` + "\n" + all, "f: document 1: Event has no metadata.name; the event is skipped"},
+		{"quoted null as items", all + "apiVersion: v1\nkind: List\nitems: 'null'\n", ""},
 		{"quoted null", strings.Replace(all, "  name: node-a\n", "  name: node-a\n  creationTimestamp: 'null'\n", 1), ""},
 	}
 	for _, tt := range tests {
@@ -98,4 +99,12 @@ func TestOtherPodsKeepTheirRequests(t *testing.T) {
 	}
 	assert.ElementsMatch(t, []string{"p1 n1 1", "p2 n2 2"}, got["demo"])
 	assert.ElementsMatch(t, []string{"p0 n0 1", "p1 n1 1", "p3 n3 2"}, got["other"])
+}
+
+func TestResizingPodKeepsItsAllocation(t *testing.T) {
+	c := clusterOfText(t, daemonSetYAML+podYAML+`  ownerReferences: [{kind: ReplicaSet, controller: true}]
+spec: {containers: [{name: c, resources: {requests: {cpu: 1}}}]}
+status: {containerStatuses: [{name: c, allocatedResources: {cpu: 3}}]}
+`)
+	assert.Equal(t, "3", c.DaemonSets()[0].Objects.OtherPods[0].Status.ContainerStatuses[0].AllocatedResources.Cpu().String())
 }

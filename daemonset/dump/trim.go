@@ -2,10 +2,12 @@ package dump
 
 import (
 	"crypto/sha256"
+	"maps"
 	"slices"
 	"sync"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
@@ -18,16 +20,43 @@ func (d *decoder) trim(obj object) {
 	case *corev1.Pod:
 		delete(obj.Annotations, corev1.LastAppliedConfigAnnotation)
 		if owner := metav1.GetControllerOfNoCopy(obj); owner != nil && slices.Contains([]string{"ReplicaSet", "StatefulSet", "Job"}, owner.Kind) {
-			obj.Annotations = nil
+			trimWorkloadPod(obj)
 		}
 		trimSpec(&obj.Spec)
-		obj.Spec = d.specs.share(obj.Spec)
+		d.specs.share(&obj.Spec)
 		for _, statuses := range [][]corev1.ContainerStatus{obj.Status.InitContainerStatuses, obj.Status.ContainerStatuses} {
 			for i := range statuses {
 				statuses[i].VolumeMounts, statuses[i].User = nil, nil
 			}
 		}
 	}
+}
+
+// trimWorkloadPod trims a pod that can never be a daemon pod. Only its use of the node matters.
+func trimWorkloadPod(pod *corev1.Pod) {
+	pod.Annotations, pod.Spec.Tolerations, pod.Spec.SecurityContext = nil, nil, nil
+	if isResizing(pod.Spec.Containers, pod.Status.ContainerStatuses) || isResizing(pod.Spec.InitContainers, pod.Status.InitContainerStatuses) ||
+		pod.Spec.Resources != nil {
+		return
+	}
+	pod.Status = corev1.PodStatus{Phase: pod.Status.Phase, StartTime: pod.Status.StartTime, NominatedNodeName: pod.Status.NominatedNodeName}
+	for i := range pod.Spec.Containers {
+		pod.Spec.Containers[i].Image = ""
+	}
+}
+
+// isResizing reports whether a container has other resources than it requests.
+func isResizing(containers []corev1.Container, statuses []corev1.ContainerStatus) bool {
+	requests := map[string]corev1.ResourceList{}
+	for i := range containers {
+		requests[containers[i].Name] = containers[i].Resources.Requests
+	}
+	return slices.ContainsFunc(statuses, func(s corev1.ContainerStatus) bool {
+		differs := func(has corev1.ResourceList) bool {
+			return !maps.EqualFunc(has, requests[s.Name], resource.Quantity.Equal)
+		}
+		return s.AllocatedResources != nil && differs(s.AllocatedResources) || s.Resources != nil && differs(s.Resources.Requests)
+	})
 }
 
 // trimSpec keeps the images, and the fields that decide where a pod fits.
@@ -52,13 +81,13 @@ type specs struct {
 	byHash map[[sha256.Size]byte]*corev1.PodSpec
 }
 
-// share returns an equal spec.
-func (s *specs) share(spec corev1.PodSpec) corev1.PodSpec {
-	common := spec
+// share replaces the lists and maps of a spec with those of an equal spec.
+func (s *specs) share(spec *corev1.PodSpec) {
+	common := *spec
 	common.NodeName, common.Affinity = "", nil
 	encoded, err := common.Marshal()
 	if err != nil {
-		return spec
+		return
 	}
 	hash := sha256.Sum256(encoded)
 	s.mutex.Lock()
@@ -66,10 +95,12 @@ func (s *specs) share(spec corev1.PodSpec) corev1.PodSpec {
 	if s.byHash == nil {
 		s.byHash = map[[sha256.Size]byte]*corev1.PodSpec{}
 	}
-	if s.byHash[hash] == nil {
-		s.byHash[hash] = &common
+	first, ok := s.byHash[hash]
+	if !ok {
+		s.byHash[hash] = spec
+		return
 	}
-	shared := *s.byHash[hash]
-	shared.NodeName, shared.Affinity = spec.NodeName, spec.Affinity
-	return shared
+	common = *first
+	common.NodeName, common.Affinity = spec.NodeName, spec.Affinity
+	*spec = common
 }
