@@ -97,6 +97,9 @@ func (c *Cluster) Notes() []string {
 	if more := len(c.notes) - len(notes); more > 0 {
 		notes = append(notes, fmt.Sprintf("further notes of this kind: %d", more))
 	}
+	if c.skipped > 0 {
+		notes = append(notes, fmt.Sprintf("logs and unrelated files that were skipped: %d", c.skipped))
+	}
 	if c.changed > 0 {
 		notes = append(notes, fmt.Sprintf("objects that the input has in several states: %d; the newest state counts", c.changed))
 	}

@@ -1,14 +1,38 @@
 package dump
 
 import (
+	"bufio"
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
+	"path/filepath"
 )
 
-// Load reads the objects at the paths.
+// The limits of one call of Read or ReadPath.
+const (
+	maxFileSize = 1 << 30  // of a file that must fit into memory
+	maxUnpacked = 32 << 30 // includes skipped files
+	maxLayers   = 6        // of archives and compression; tar.gz has two
+	maxFiles    = 1_000_000
+)
+
+// headSize is the number of bytes that decide how a file is read.
+const headSize = 64 << 10
+
+var (
+	errFileSize = errors.New("is larger than 1 GiB; split it into several files")
+	errUnpacked = errors.New("unpacks to more than 32 GiB; unpack only the YAML and JSON files")
+	errLayers   = errors.New("has more than 6 layers of archives and compression; unpack it first")
+	errFiles    = errors.New("is beyond the limit of 1000000 files; name a part of the dump")
+	errFormat   = errors.New("is not YAML, JSON, gzip, tar or zip; unpack it first")
+	errEmpty    = errors.New("is empty; it may be cut off")
+)
+
+// Load reads the files, directories and archives at the paths. See Cluster.ReadPath.
 func Load(paths ...string) (*Cluster, error) {
 	c := &Cluster{}
 	for _, path := range paths {
@@ -19,33 +43,183 @@ func Load(paths ...string) (*Cluster, error) {
 	return c, nil
 }
 
-// ReadPath is Read for a path.
+// ReadPath is Read for a file, or for all files below a directory. There it follows links to files, but not to directories.
 func (c *Cluster) ReadPath(path string) error {
+	l := &loader{cluster: c}
+	if info, err := os.Stat(path); err == nil && info.IsDir() {
+		return filepath.WalkDir(path+string(filepath.Separator), l.visit) // with the separator, the path can be a link
+	}
 	file, err := os.Open(path)
 	if err != nil {
 		return err
 	}
 	defer file.Close()
-	return c.Read(path, file)
+	return l.read(input{name: path, path: fullPath(path), named: true}.from(file))
 }
 
-// Read adds the objects of one YAML or JSON file. Each document of the file is an object or a list. Read keeps the fields
-// of DaemonSets, Nodes, Pods and ControllerRevisions that commands read, and ignores all other objects. Messages contain
-// the name of the file.
+// Read adds the objects of a YAML or JSON file, or of a gzip, tar or zip archive. It keeps the fields of DaemonSets, Nodes,
+// Pods, ControllerRevisions and Events that plans and reports need, and ignores all other objects. It skips logs and
+// unrelated files, and writes nothing to disk. Messages contain the name of the file. A name such as pods.json gives the kind
+// of objects that have none.
 //
-// If a document cannot be read, Read returns a *SyntaxError. Callers must not plan with the incomplete Cluster, because the
-// plan would create the missing pods again. If only one object is invalid, DaemonSet.Err reports it for each DaemonSet whose
-// plan needs the object.
+// After an error, callers must not plan with the incomplete Cluster, because the plan would create the missing pods again.
+// If only one object is invalid, DaemonSet.Err reports it for each DaemonSet whose plan needs the object.
 func (c *Cluster) Read(file string, r io.Reader) error {
-	text, err := io.ReadAll(r)
-	if err != nil {
-		return fmt.Errorf("%s: %w", file, err)
-	}
-	if bytes.HasPrefix(text, []byte("\x1f\x8b")) {
-		return errors.New(file + ": document 1: is compressed; unpack it first: gzip -dc FILE | dsplan plan -f -")
-	}
-	return c.readText(source{name: file}, text)
+	l := &loader{cluster: c}
+	return l.read(input{name: file, path: "/" + filepath.ToSlash(file), named: true}.from(r))
 }
 
 // Skipped returns the number of files that were not read, such as logs.
 func (c *Cluster) Skipped() int { return c.skipped }
+
+// input is a file, a stream or a member of an archive.
+type input struct {
+	name   string // for messages
+	path   string // for the layout, with a slash before each element
+	named  bool   // by the caller; otherwise it was found in a directory or an archive
+	layers int
+	reader io.Reader
+	size   int64             // 0 if unknown
+	whole  *io.SectionReader // the same bytes as reader; nil if they can only be read once
+	packed *io.SectionReader // the same, compressed with gzip
+}
+
+// from returns the input with the rest of r as its content.
+func (in input) from(r io.Reader) input {
+	in.reader = r
+	switch r := r.(type) {
+	case *os.File:
+		info, statErr := r.Stat()
+		at, seekErr := r.Seek(0, io.SeekCurrent)
+		if statErr == nil && seekErr == nil && info.Mode().IsRegular() {
+			in.size = max(0, info.Size()-at)
+			in.whole = io.NewSectionReader(r, at, in.size)
+		}
+	case interface{ Len() int }:
+		in.size = int64(r.Len())
+	}
+	return in
+}
+
+// wrap adds the name of the input to an error, which can be nil.
+func (in input) wrap(err error) error {
+	switch {
+	case err == nil:
+		return nil
+	case errors.Is(err, io.ErrUnexpectedEOF):
+		return fmt.Errorf("%s: is cut off: %w", in.name, err)
+	}
+	return fmt.Errorf("%s: %w", in.name, err)
+}
+
+// content reads the input into one buffer. It collects a stream in chunks, because a growing buffer needs more memory.
+func (in input) content() ([]byte, error) {
+	if in.packed != nil {
+		in.size = gzipSize(in.packed)
+	}
+	if in.size > maxFileSize {
+		return nil, errFileSize
+	}
+	var chunks [][]byte
+	chunk := make([]byte, 0, in.size+bytes.MinRead)
+	for total := 0; ; {
+		n, err := in.reader.Read(chunk[len(chunk):cap(chunk)])
+		chunk, total = chunk[:len(chunk)+n], total+n
+		switch {
+		case total > maxFileSize:
+			return nil, errFileSize
+		case errors.Is(err, io.EOF) && chunks == nil:
+			return chunk, nil
+		case errors.Is(err, io.EOF):
+			return bytes.Join(append(chunks, chunk), nil), nil
+		case err != nil:
+			return nil, err
+		case len(chunk) == cap(chunk):
+			chunks, chunk = append(chunks, chunk), make([]byte, 0, min(total, 4<<20))
+		}
+	}
+}
+
+func fullPath(path string) string {
+	if full, err := filepath.Abs(path); err == nil {
+		path = full
+	}
+	return filepath.ToSlash(path)
+}
+
+// loader adds files to a Cluster, and counts what the limits cover.
+type loader struct {
+	cluster  *Cluster
+	files    int
+	declared int64 // bytes of all members of archives
+	inflated int64 // bytes from gzip
+}
+
+func (l *loader) skip() error {
+	l.cluster.skipped++
+	return nil
+}
+
+// visit reads an entry of a directory.
+func (l *loader) visit(path string, entry fs.DirEntry, err error) error {
+	if err != nil || entry.IsDir() {
+		return err
+	}
+	in := input{name: path, path: fullPath(path)}
+	if l.files++; l.files > maxFiles {
+		return in.wrap(errFiles)
+	}
+	if info, err := os.Stat(path); isUnrelated(in.path) || err == nil && !info.Mode().IsRegular() { // a pipe would block
+		return l.skip()
+	}
+	file, err := os.Open(path)
+	if err != nil {
+		if dataName.MatchString(path) || archiveName.MatchString(path) {
+			return err
+		}
+		return l.skip()
+	}
+	defer file.Close()
+	return l.read(in.from(file))
+}
+
+// read finds the format of an input by its first bytes.
+func (l *loader) read(in input) error {
+	if in.layers > maxLayers {
+		return in.wrap(errLayers)
+	}
+	buffered := bufio.NewReaderSize(in.reader, int(min(cmp.Or(in.size, headSize), headSize)))
+	in.reader = buffered
+	head, err := buffered.Peek(buffered.Size())
+	if errors.Is(err, io.EOF) {
+		in.reader = bytes.NewReader(head) // a terminal reports the end only once
+	} else if err != nil {
+		return in.wrap(err)
+	}
+	switch {
+	case hasMagic(head, 0, "\x1f\x8b"):
+		return l.readGzip(in)
+	case hasMagic(head, 0, "PK\x03\x04", "PK\x05\x06"):
+		return l.readZip(in)
+	case hasMagic(head, 257, "ustar\x00", "ustar  \x00"):
+		return l.readTar(in)
+	case !in.mayHaveObjects(head):
+		return l.skip()
+	case isBinary(head):
+		return in.wrap(errFormat)
+	}
+	return l.readPlain(in)
+}
+
+func (l *loader) readPlain(in input) error {
+	text, err := in.content()
+	switch {
+	case err != nil:
+		return in.wrap(err)
+	case !in.named && len(text) == 0:
+		return in.wrap(errEmpty)
+	case !in.named && !in.hasObjects(text):
+		return l.skip()
+	}
+	return l.cluster.readText(source{name: in.name, implied: impliedBy(in.path)}, text)
+}

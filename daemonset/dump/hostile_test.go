@@ -68,7 +68,7 @@ func TestHostileFiles(t *testing.T) {
 		{"many names", "", "a: {" + strings.Repeat("a,", 256*kib) + "}", "has no kind"},
 		{"many documents", "the time must not grow with the square of their number", strings.Repeat("---\n", 256*kib) + "[", "document 262144: line 262145: did not find expected node content"},
 		{"many quotes", "", strings.Repeat("'", 256*kib), "is not an object"},
-		{"zeros", "", strings.Repeat("\x00", kib*kib), "control characters are not allowed"},
+		{"zeros", "", strings.Repeat("\x00", kib*kib), "is not YAML, JSON, gzip, tar or zip"},
 		{"high bytes", "", strings.Repeat("\xc3\x28", 256*kib), "invalid"},
 	}
 	for _, tt := range tests {

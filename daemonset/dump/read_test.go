@@ -295,7 +295,7 @@ func TestSyntaxErrors(t *testing.T) {
 		{"items in items is no list", "", `{"apiVersion":"v1","kind":"List","items":[{"apiVersion":"v1","kind":"PodList","items":7}]}`, "document 1: items[0].items is not a list"},
 		{"tab", "", "a:\n\t- b\n", "document 1: line 2: found character that cannot start any token; indent with spaces, not with tabs"},
 		{"binary", "", "\x7fELF\x02\x01\x01\x00\x00\n\x90", "document 1: line 1: control characters are not allowed"},
-		{"gzip", "the message contains the solution", "\x1f\x8b\x08\x00", "document 1: is compressed; unpack it first: gzip -dc FILE | dsplan plan -f -"},
+		{"gzip", "only the start of the header is there", "\x1f\x8b\x08\x00", "is cut off: unexpected EOF"},
 		{"half a character of UTF-16", "", "\xff\xfea", ""},
 	}
 	for _, tt := range tests {
