@@ -34,14 +34,19 @@ type DaemonSet struct {
 	Name      string            // empty if it is missing in the dump
 	Objects   daemonset.Objects // empty if the DaemonSet is invalid
 	Err       error             // the invalid objects that prevent a plan; nil if there are none
+
+	history history
 }
 
 // DaemonSets returns all DaemonSets by namespace and name. It includes invalid ones.
+//
+// If a DaemonSet lacks its revisions, the current one is inferred from the pods. Template fields that the Go types lack
+// become annotations with the prefix "unknown-field/". [Cluster.Check] reports both. Do not write such objects to a cluster.
 func (c *Cluster) DaemonSets() []DaemonSet {
 	found, others := map[identity]DaemonSet{}, c.otherPods()
 	for _, ds := range c.daemonSets {
 		id := identity{namespace: ds.Namespace, name: ds.Name}
-		found[id] = DaemonSet{Namespace: ds.Namespace, Name: ds.Name, Objects: c.objectsOf(ds, others(ds))}
+		found[id] = c.prepare(ds, others(ds))
 	}
 	for _, e := range c.invalid {
 		if e.Kind == daemonSetKind {

@@ -1,42 +1,129 @@
 package dump
 
 import (
+	"fmt"
 	"slices"
-	"time"
+	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+
+	"github.com/daemonplan/daemonplan/rollout"
 )
 
-// HasOnlyDaemonSets reports whether the Cluster contains no other objects, so that it was read from manifests.
-func (c *Cluster) HasOnlyDaemonSets() bool {
-	return len(c.nodes) == 0 && len(c.pods) == 0 && len(c.revisions) == 0
+const dumpCommand = "kubectl get daemonsets,nodes,pods,controllerrevisions -A -o yaml"
+
+// Check compares DaemonSets of the Cluster with their stored status. The notes say what seems to be missing, and then what
+// is unknown. An error means that plans are wrong. Without pods, for example, they create new ones on all nodes.
+func (c *Cluster) Check(daemonSets ...DaemonSet) (notes []string, err error) {
+	daemonSets = slices.DeleteFunc(slices.Clone(daemonSets), func(ds DaemonSet) bool { return ds.Err != nil || ds.Objects.DaemonSet == nil })
+	if kinds := c.missingKinds(daemonSets); len(kinds) > 0 {
+		return nil, fmt.Errorf("the dump has no %s, although the status of its DaemonSets counts some, so the output is wrong. "+
+			"Create the dump with: %s", strings.Join(kinds, " and no "), dumpCommand)
+	}
+	var unknown []string
+	names := map[history][]string{}
+	for _, ds := range daemonSets {
+		if gap := c.gapOf(ds.Objects.DaemonSet); gap != "" {
+			notes = append(notes, gap+", so the output may be wrong. Create the dump with: "+dumpCommand)
+		}
+		if fields := markedFields(ds.Objects.DaemonSet); len(fields) > 0 && ds.Objects.DaemonSet.ResourceVersion != "" {
+			unknown = append(unknown, fmt.Sprintf("the template of %s has fields that this program does not know: %s. "+
+				"They are compared as annotations, and their effect is unknown", ds.key(), listSome(fields)))
+		}
+		names[ds.history] = append(names[ds.history], ds.key())
+	}
+	if list := names[inferredHistory]; len(list) > 0 {
+		notes = append(notes, "has no ControllerRevisions of "+listSome(list)+". The pods agree with the stored status. "+
+			"Revision numbers and earlier templates are unknown, so a rollback to them cannot be recognized or planned")
+	}
+	if list := names[lostHistory]; len(list) > 0 {
+		err = fmt.Errorf("the dump has no ControllerRevisions of %s, and the updated pods differ from the stored status, "+
+			"so the output is wrong. Create the dump with: %s", listSome(list), dumpCommand)
+	}
+	return append(notes, unknown...), err
 }
 
-// MissingKinds returns the kinds without any object, although the status of a DaemonSet counts some. Plans for such a
-// Cluster are wrong. Without pods, for example, they create new ones on all nodes.
-func (c *Cluster) MissingKinds() []string {
+// missingKinds returns the kinds without any object, although a status counts some.
+func (c *Cluster) missingKinds(daemonSets []DaemonSet) []string {
 	var missing []string
-	add := func(kind string, objects int, isCounted func(appsv1.DaemonSetStatus) bool) {
-		if objects == 0 && slices.ContainsFunc(c.daemonSets, func(ds *appsv1.DaemonSet) bool { return isCounted(ds.Status) }) {
-			missing = append(missing, kind+"s")
-		}
+	var nodes, pods int32
+	for _, ds := range daemonSets {
+		status := &ds.Objects.DaemonSet.Status
+		nodes, pods = max(nodes, status.DesiredNumberScheduled), max(pods, status.CurrentNumberScheduled)
 	}
-	add(nodeKind, len(c.nodes), func(status appsv1.DaemonSetStatus) bool { return status.DesiredNumberScheduled > 0 })
-	add(podKind, len(c.pods), func(status appsv1.DaemonSetStatus) bool { return status.CurrentNumberScheduled > 0 })
-	add(revisionKind, len(c.revisions), func(status appsv1.DaemonSetStatus) bool { return status.ObservedGeneration > 0 })
+	if len(c.nodes) == 0 && nodes > 0 {
+		missing = append(missing, "Nodes")
+	}
+	if len(c.pods) == 0 && pods > 0 {
+		missing = append(missing, "Pods")
+	}
 	return missing
 }
 
-// Time returns the latest heartbeat of all nodes, which is close to the time of the dump. It is zero if no node has
-// one.
-func (c *Cluster) Time() time.Time {
-	var last time.Time
-	for _, node := range c.nodes {
-		for i := range node.Status.Conditions {
-			if at := node.Status.Conditions[i].LastHeartbeatTime.Time; at.After(last) {
-				last = at
-			}
+// gapOf describes the nodes or pods that the status counts and the dump lacks. It is empty if there are none.
+func (c *Cluster) gapOf(ds *appsv1.DaemonSet) string {
+	pods, withoutNode, belongs := 0, 0, belongsTo(ds)
+	for _, pod := range c.pods[ds.Namespace] {
+		if !belongs(pod) {
+			continue
+		}
+		pods++
+		if _, ok := c.known[identity{kind: nodeKind, name: pod.Spec.NodeName}]; !ok && pod.Spec.NodeName != "" {
+			withoutNode++
 		}
 	}
-	return last
+	counts := func(n int32, noun string) string {
+		if n != 1 {
+			noun += "s"
+		}
+		return fmt.Sprintf("the status of %s/%s counts %d %s", ds.Namespace, ds.Name, n, noun)
+	}
+	desired, current := ds.Status.DesiredNumberScheduled, ds.Status.CurrentNumberScheduled
+	switch least := leastPods(ds); {
+	case len(c.nodes) < int(desired):
+		return fmt.Sprintf("%s, but the dump has %d", counts(desired, "node"), len(c.nodes))
+	case pods-withoutNode >= least: // the status does not count the pods of deleted nodes
+		return ""
+	case pods == 0:
+		return fmt.Sprintf("%s, but the namespace %s has none of them", counts(current, "pod"), ds.Namespace)
+	case pods < least:
+		return fmt.Sprintf("%s, but the dump has %d", counts(current, "pod"), pods)
+	}
+	return fmt.Sprintf("%s, but the dump lacks the nodes of %d", counts(current, "pod"), withoutNode)
+}
+
+// leastPods returns how many pods a complete dump has at least. Pods are listed at another moment than the status, and an
+// update deletes some in between.
+func leastPods(ds *appsv1.DaemonSet) int {
+	status := &ds.Status
+	switch {
+	case ds.DeletionTimestamp != nil:
+		return 0
+	case status.ObservedGeneration >= ds.Generation && status.UpdatedNumberScheduled >= status.CurrentNumberScheduled:
+		return int(status.CurrentNumberScheduled)
+	}
+	budget, _ := rollout.BudgetFor(ds.Spec.UpdateStrategy, int(status.DesiredNumberScheduled)) // the plan reports the error
+	replaced := max(budget.MaxUnavailable, 1)
+	return max(int(status.NumberAvailable)-replaced, min(int(status.CurrentNumberScheduled)-replaced, 1))
+}
+
+// belongsTo returns a function that reports whether the DaemonSet controls an object of its namespace, or would adopt it.
+func belongsTo(ds *appsv1.DaemonSet) func(metav1.Object) bool {
+	selector, err := metav1.LabelSelectorAsSelector(ds.Spec.Selector)
+	return func(obj metav1.Object) bool {
+		if owner := metav1.GetControllerOfNoCopy(obj); owner != nil {
+			return owner.Name == ds.Name && (owner.UID == ds.UID || owner.UID == "")
+		}
+		return err == nil && selector.Matches(labels.Set(obj.GetLabels()))
+	}
+}
+
+func listSome(names []string) string {
+	const most = 5
+	if len(names) > most {
+		return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
+	}
+	return strings.Join(names, ", ")
 }

@@ -17,22 +17,20 @@ func TestIncompleteDumps(t *testing.T) {
 		return strings.ReplaceAll(string(complete), "kind: "+kind, "kind: Other"+kind)
 	}
 	const hint = ", although the status of its DaemonSets counts some, so the output is wrong. " +
-		"Create the dump with: kubectl get daemonsets,nodes,pods,controllerrevisions -A -o yaml\n"
+		"Create the dump with: kubectl get daemonsets,nodes,pods,controllerrevisions -A -o yaml (read from standard input)\n"
 	for _, tt := range []struct{ name, dump, want string }{
-		{"no nodes", without("Node"), "dsplan: standard input: has no Nodes" + hint},
-		{"no pods", without("Pod"), "dsplan: standard input: has no Pods" + hint},
-		{"no revisions", without("ControllerRevision"), "dsplan: standard input: has no ControllerRevisions" + hint},
+		{"no nodes", without("Node"), "dsplan: the dump has no Nodes" + hint},
+		{"no pods", without("Pod"), "dsplan: the dump has no Pods" + hint},
 		{
 			"only DaemonSets", strings.NewReplacer("kind: Node", "kind: OtherNode", "kind: Pod", "kind: OtherPod", "kind: ControllerRevision", "kind: OtherRevision").Replace(string(complete)),
-			"dsplan: standard input: has no Nodes and no Pods and no ControllerRevisions" + hint,
+			"dsplan: the dump has no Nodes and no Pods" + hint,
 		},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			for _, args := range [][]string{{"plan"}, {"explain"}, {"status"}, {"simulate"}, {"diff", "-with", "testdata/changes/rollback.yaml"}} {
 				got := dsplan(tt.dump, append(args, "-f", "-", "-now", noon)...)
 				assert.Equal(t, 1, got.status, args)
-				err := strings.Replace(got.err, "dsplan: the dump: ", "dsplan: standard input: ", 2)
-				assert.Equal(t, tt.want, err, args)
+				assert.Equal(t, tt.want, got.err, args)
 				assert.NotEmpty(t, got.out, args)
 			}
 		})

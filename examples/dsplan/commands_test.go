@@ -158,7 +158,7 @@ func TestCommandUsage(t *testing.T) {
 		{"diff, no file", "", []string{"diff", "-with", fleet}, 2, "", "dsplan: -f is missing"},
 		{"diff, argument", "", []string{"diff", "-f", fleet, "-with", fleet, "agent", "x"}, 2, "", `dsplan: unexpected argument "x"`},
 		{"diff, several snapshots", "", []string{"diff", "-f", "a.jsonl", "-with", fleet}, 2, "", "a.jsonl holds several snapshots"},
-		{"diff, standard input", "", []string{"diff", "-f", fleet, "-with", "-"}, 2, "", "only -f reads standard input"},
+		{"diff, standard input", "", []string{"diff", "-f", fleet, "-with", "-"}, 1, "", "standard input: has no DaemonSets"},
 		{"diff, missing file", "", []string{"diff", "-f", fleet, "-with", "testdata/none.yaml"}, 1, "", "dsplan: open testdata/none.yaml: "},
 		{"diff, missing DaemonSet", "", []string{"diff", "-f", fleet, "-with", "testdata/new-node.yaml", "-ds", "a/b"}, 1, "", "has a DaemonSet a/b to compare"},
 		{"diff, another selector", strings.ReplaceAll(complete, `"agent"`, `"node-agent"`), []string{"diff", "-f", "-", "-with", "testdata/changes/demo-agent.yaml"}, 0, "the DaemonSet is new", "has no Nodes"},

@@ -112,7 +112,7 @@ func TestUsage(t *testing.T) {
 		{"help for a reason", []string{"help", "OtherPodsFirst"}, 0, "OtherPodsFirst: The pod is outdated, but the controller must first", "", ""},
 		{"help for a finding", []string{"help", "NodeAffinityMismatch"}, 0, "NodeAffinityMismatch: The node does not match the required node affinity", "", ""},
 		{"help for nothing", []string{"help", "nonsense"}, 2, "", `dsplan: no help for "nonsense"; see "dsplan help"`, ""},
-		{"another day", []string{"plan", "-f", fleet, "-now", "2026-03-20T12:00:00Z"}, 0, "# kube-system", "the last node heartbeat is from 2026-03-10T11:57:12Z, 10 days from the planning time; set that time with -now", "a dump does not contain its time, and waits depend on it"},
+		{"another day", []string{"plan", "-f", fleet, "-now", "2026-03-20T12:00:00Z"}, 0, "# kube-system", "the newest observation is from 2026-03-10T11:57:12Z, 10 days from the planning time; set that time with -now", "a dump does not contain its time, and waits depend on it"},
 		{"an earlier hour", []string{"plan", "-f", fleet, "-now", "2026-03-10T09:00:00Z"}, 0, "# kube-system", "2h57m0s from", ""},
 		{"empty ds", []string{"plan", "-f", fleet, "-ds", ""}, 2, "", `dsplan: invalid value "" for flag -ds: want namespace/name, or a name`, "a script may use a variable without a value"},
 		{"ds twice", []string{"plan", "-f", fleet, "-ds", "a/b", "-ds", "c/d"}, 2, "", `dsplan: invalid value "c/d" for flag -ds: it is given twice`, ""},

@@ -111,7 +111,7 @@ func TestSimulateWith(t *testing.T) {
 
 	require.NoError(t, os.WriteFile(file, []byte(otherDaemonSet), 0o600))
 	got = dsplan(dump, "simulate", "-f", "-", "-with", file, "-now", noon)
-	assert.Equal(t, outcome{status: 1, err: "dsplan: -with " + file + ": has a DaemonSet that is not simulated\n"}, got)
+	assert.Equal(t, outcome{status: 1, err: "dsplan: -with " + file + ": not simulated, because not in the dump or not selected: other/other\n"}, got)
 }
 
 func TestSimulateUsage(t *testing.T) {

@@ -14,32 +14,29 @@ import (
 func runDiff(r *run, args []string) error {
 	var with string
 	var maxNames int
-	r.StringVar(&with, "with", "", "")
+	r.fileVar(&with, "with")
 	r.IntVar(&maxNames, "names", 5, "")
 	if err := r.parse(args); err != nil {
 		return err
 	}
-	switch with {
-	case "":
+	if with == "" {
 		return errors.New("-with is missing")
-	case standardInput:
-		return errors.New("-with is -; only -f reads standard input")
 	}
 	if err := requireSingle(append(r.files, with)...); err != nil {
 		return err
 	}
 	before, after := r.read(r.files...), r.read(with)
 	if before != nil && after != nil {
-		r.compareAll(before, after, with, maxNames)
+		r.compareAll(before, after, displayName(with), maxNames)
 	}
 	return nil
 }
 
 func (r *run) compareAll(before, after *dump.Cluster, with string, maxNames int) {
-	r.check(before, "the dump")
+	r.check(before, describeFiles(r.files))
 	var comparisons []comparison
-	if after.HasOnlyDaemonSets() {
-		comparisons = compareWithManifests(before, after)
+	if after.IsManifest() {
+		comparisons = compareWithManifests(before, r.manifests(before, after, with))
 	} else {
 		r.check(after, with)
 		comparisons = compareDumps(before, after)
@@ -48,6 +45,8 @@ func (r *run) compareAll(before, after *dump.Cluster, with string, maxNames int)
 	switch {
 	case len(comparisons) == 0 && r.daemonSet != "":
 		r.report(fmt.Errorf("neither the dump nor %s has a DaemonSet %s to compare", with, r.daemonSet))
+	case len(comparisons) == 0 && r.namespace != "":
+		r.report(fmt.Errorf("%s: has no DaemonSets in the namespace %s", with, r.namespace))
 	case len(comparisons) == 0:
 		r.report(fmt.Errorf("%s: has no DaemonSets", with))
 	}
@@ -65,9 +64,9 @@ type comparison struct {
 }
 
 // compareWithManifests applies each manifest to the DaemonSet of the same name in the dump.
-func compareWithManifests(snapshot, manifests *dump.Cluster) []comparison {
+func compareWithManifests(snapshot *dump.Cluster, manifests []dump.DaemonSet) []comparison {
 	existing := snapshot.DaemonSets()
-	return each(manifests.DaemonSets(), func(manifest dump.DaemonSet) comparison {
+	return each(manifests, func(manifest dump.DaemonSet) comparison {
 		before := find(existing, nameOf(manifest))
 		c := comparison{name: nameOf(manifest), before: before.Objects, err: cmp.Or(manifest.Err, before.Err)}
 		if c.err != nil {
@@ -79,17 +78,21 @@ func compareWithManifests(snapshot, manifests *dump.Cluster) []comparison {
 			return c
 		}
 		c.after = snapshot.ObjectsOf(changed)
+		if before.Name != "" {
+			c.after.Revisions = before.Objects.Revisions
+		}
 		return c
 	})
 }
 
 func compareDumps(before, after *dump.Cluster) []comparison {
 	old, changed := before.DaemonSets(), after.DaemonSets()
+	edited, _ := after.Manifests(before, "default") // only for their errors
 	names := each(append(slices.Clone(old), changed...), nameOf)
 	slices.Sort(names)
 	return each(slices.Compact(names), func(name string) comparison {
 		b, a := find(old, name), find(changed, name)
-		return comparison{name: name, before: b.Objects, after: a.Objects, err: cmp.Or(b.Err, a.Err)}
+		return comparison{name: name, before: b.Objects, after: a.Objects, err: cmp.Or(b.Err, a.Err, find(edited, name).Err)}
 	})
 }
 

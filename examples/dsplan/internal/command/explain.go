@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -22,7 +23,7 @@ func runExplain(r *run, args []string) error {
 	v := &explainView{run: r}
 	var nodeFile string
 	r.acceptsNodes = true
-	r.StringVar(&nodeFile, "node", "", "")
+	r.fileVar(&nodeFile, "node")
 	r.IntVar(&v.maxNames, "names", 5, "")
 	if err := r.parse(args); err != nil {
 		return err
@@ -41,7 +42,7 @@ func (v *explainView) readNodes(file string) bool {
 		return false
 	}
 	v.added = snapshot.Nodes()
-	err := snapshot.Err()
+	err := cmp.Or(snapshot.Err(), snapshot.NodeTypos())
 	if err == nil && len(v.added) == 0 {
 		err = fmt.Errorf("%s: has no Node", file)
 	}

@@ -79,7 +79,7 @@ func (r *run) planLines(file string, v view) {
 				r.reportEmpty(snapshot, name)
 			case !r.useTimeOf(snapshot, name):
 				continue
-			case len(snapshot.MissingKinds()) > 0:
+			case isIncomplete(snapshot, selected):
 				incomplete++
 			}
 			r.planEach(selected, " in "+name, v)

@@ -36,17 +36,14 @@ func runSimulate(r *run, args []string) error {
 		return err
 	}
 	s.options.Plan = r.options()
-	daemonSets := r.readDaemonSets(r.files)
+	live := r.read(r.files...)
+	daemonSets := r.checkedDaemonSets(live, r.files)
 	if len(daemonSets) == 0 {
 		return nil
 	}
-	var manifests []dump.DaemonSet
-	if change.file != "" {
-		snapshot := r.read(change.file)
-		if snapshot == nil {
-			return nil
-		}
-		manifests = snapshot.DaemonSets()
+	manifests, ok := s.readManifests(change.file, live, daemonSets)
+	if !ok {
+		return nil
 	}
 	if err := change.apply(daemonSets, manifests); err != nil {
 		r.report(err)

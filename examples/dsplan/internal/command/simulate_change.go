@@ -20,7 +20,7 @@ type change struct {
 type containerImage struct{ container, image string }
 
 func (c *change) defineFlags(f *flags) {
-	f.StringVar(&c.file, "with", "", "")
+	f.fileVar(&c.file, "with")
 	f.Func("image", "", func(text string) error {
 		name, image, ok := strings.Cut(text, "=")
 		if !ok || name == "" || image == "" {
@@ -31,19 +31,45 @@ func (c *change) defineFlags(f *flags) {
 	})
 }
 
+// readManifests returns the manifests for the simulated DaemonSets. It reports errors, and then returns false.
+func (s *simulation) readManifests(file string, live *dump.Cluster, simulated []dump.DaemonSet) ([]dump.DaemonSet, bool) {
+	if file == "" {
+		return nil, true
+	}
+	with, name := s.read(file), displayName(file)
+	if with == nil {
+		return nil, false
+	}
+	var used []dump.DaemonSet
+	var others []string
+	for _, manifest := range s.manifests(live, with, name) {
+		switch {
+		case manifest.Err != nil && s.selects(nameOf(manifest)):
+			s.report(fmt.Errorf("-with: %w", manifest.Err))
+			return nil, false
+		case find(simulated, nameOf(manifest)).Name == "":
+			others = append(others, nameOf(manifest))
+		default:
+			used = append(used, manifest)
+		}
+	}
+	skipped := fmt.Errorf("-with %s: not simulated, because not in the dump or not selected: %s", name, strings.Join(others, ", "))
+	switch {
+	case len(used)+len(others) == 0:
+		s.report(fmt.Errorf("-with %s: has no DaemonSets", name))
+	case len(used) == 0:
+		s.report(skipped)
+	case len(others) > 0:
+		s.warn(shorten(skipped))
+	}
+	return used, len(used) > 0
+}
+
 // apply replaces DaemonSets with changed copies, as an API server would. It returns an error if a part of the change fits
 // no DaemonSet, because users would misunderstand the result.
 func (c *change) apply(daemonSets, manifests []dump.DaemonSet) error {
 	if len(manifests)+len(c.images) == 0 {
 		return nil
-	}
-	for _, manifest := range manifests {
-		switch {
-		case manifest.Err != nil:
-			return fmt.Errorf("-with: %w", manifest.Err)
-		case find(daemonSets, nameOf(manifest)).Name == "":
-			return fmt.Errorf("-with %s: has a DaemonSet that is not simulated", c.file)
-		}
 	}
 	var containers []string
 	for i := range daemonSets {

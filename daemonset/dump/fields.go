@@ -1,0 +1,154 @@
+package dump
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+)
+
+// unknown is a field or an enum value that the Go types lack.
+type unknown struct {
+	path   string         // such as "spec.taints[0].effect"
+	name   string         // the field or the value
+	in     reflect.Type   // the struct or the enum
+	parent map[string]any // has the field; nil for a value
+}
+
+// findUnknown compares decoded JSON with a type. A field with the value null has no meaning.
+func findUnknown(value any, t reflect.Type, path string) []unknown {
+	var found []unknown
+	switch value := value.(type) {
+	case string:
+		if values := enumValues(t); len(values) > 0 && value != "" && !slices.Contains(values, value) {
+			found = append(found, unknown{path: path, name: value, in: t})
+		}
+	case []any:
+		for i, element := range value {
+			found = append(found, findUnknown(element, t, fmt.Sprintf("%s[%d]", path, i))...)
+		}
+	case map[string]any:
+		return findUnknownMembers(value, t, path)
+	}
+	return found
+}
+
+func findUnknownMembers(value map[string]any, t reflect.Type, path string) []unknown {
+	var found []unknown
+	fields := fieldsOf(t)
+	for _, name := range slices.Sorted(maps.Keys(value)) {
+		if field, ok := fields[name]; ok {
+			found = append(found, findUnknown(value[name], field, childPath(path, name))...)
+		} else if fields != nil && value[name] != nil {
+			found = append(found, unknown{path: childPath(path, name), name: name, in: t, parent: value})
+		}
+	}
+	return found
+}
+
+func childPath(path, name string) string { return strings.TrimPrefix(path+"."+name, ".") }
+
+// fieldsOf returns the JSON fields of a struct, with their types behind pointers and slices. It is nil for other types.
+func fieldsOf(t reflect.Type) map[string]reflect.Type {
+	if t.Kind() != reflect.Struct || reflect.PointerTo(t).Implements(reflect.TypeFor[json.Unmarshaler]()) {
+		return nil
+	}
+	fields := map[string]reflect.Type{}
+	for i := range t.NumField() {
+		field := t.Field(i)
+		for field.Type.Kind() == reflect.Pointer || field.Type.Kind() == reflect.Slice {
+			field.Type = field.Type.Elem()
+		}
+		if name, _, _ := strings.Cut(field.Tag.Get("json"), ","); name != "" {
+			fields[name] = field.Type
+		} else {
+			maps.Copy(fields, fieldsOf(field.Type))
+		}
+	}
+	return fields
+}
+
+// enumValues returns the values of an enum in Kubernetes v1.37.2. It is empty for other types.
+func enumValues(t reflect.Type) []string {
+	if t.PkgPath() == "" {
+		return nil
+	}
+	return strings.Fields(map[string]string{
+		"ConditionStatus":               "True False Unknown",
+		"DaemonSetUpdateStrategyType":   "RollingUpdate OnDelete",
+		"DNSPolicy":                     "ClusterFirst ClusterFirstWithHostNet Default None",
+		"HostPathType":                  "Directory DirectoryOrCreate File FileOrCreate Socket CharDevice BlockDevice",
+		"LabelSelectorOperator":         "In NotIn Exists DoesNotExist",
+		"MountPropagationMode":          "None HostToContainer Bidirectional",
+		"NodeSelectorOperator":          "In NotIn Exists DoesNotExist Gt Lt",
+		"PodPhase":                      "Pending Running Succeeded Failed Unknown",
+		"PreemptionPolicy":              "PreemptLowerPriority Never",
+		"Protocol":                      "TCP UDP SCTP",
+		"PullPolicy":                    "Always IfNotPresent Never",
+		"RestartPolicy":                 "Always OnFailure Never",
+		"SeccompProfileType":            "RuntimeDefault Localhost Unconfined",
+		"TaintEffect":                   "NoSchedule PreferNoSchedule NoExecute",
+		"TerminationMessagePolicy":      "File FallbackToLogsOnError",
+		"TolerationOperator":            "Equal Exists Gt Lt",
+		"UnsatisfiableConstraintAction": "DoNotSchedule ScheduleAnyway",
+		"URIScheme":                     "HTTP HTTPS",
+	}[t.Name()])
+}
+
+// describe names the mistake and the right form. The root is the type of the whole object.
+func (u unknown) describe(root reflect.Type) string {
+	if u.parent == nil {
+		return fmt.Sprintf("%s: unknown value %q; want one of %s", u.path, u.name, strings.Join(enumValues(u.in), ", "))
+	}
+	text, names := fmt.Sprintf("unknown field %q; ", u.path), slices.Sorted(maps.Keys(fieldsOf(u.in)))
+	if places := placesOf(u.name, root, ""); len(places) > 0 {
+		return text + "it belongs at " + nearest(u.path, places)
+	}
+	if name := nearest(u.name, names); editDistance(u.name, name) <= max(2, len(name)/3) {
+		return text + fmt.Sprintf("did you mean %q?", name)
+	}
+	return text + "the fields here are " + listSome(names)
+}
+
+// placesOf returns the paths of all fields with a name.
+func placesOf(name string, t reflect.Type, path string) []string {
+	var places []string
+	for field, inner := range fieldsOf(t) {
+		if field == name {
+			places = append(places, childPath(path, field))
+		}
+		places = append(places, placesOf(name, inner, childPath(path, field))...)
+	}
+	slices.Sort(places)
+	return places
+}
+
+func nearest(text string, candidates []string) string {
+	if len(candidates) == 0 {
+		return ""
+	}
+	return slices.MinFunc(candidates, func(a, b string) int { return editDistance(text, a) - editDistance(text, b) })
+}
+
+// editDistance counts the bytes to add, remove or replace. It ignores the case, and the end of very long text.
+func editDistance(text, known string) int {
+	const longest = 256
+	text, known = strings.ToLower(text[:min(len(text), longest)]), strings.ToLower(known)
+	row := make([]int, len(known)+1)
+	for j := range row {
+		row[j] = j
+	}
+	for i := range len(text) {
+		diagonal := row[0]
+		row[0]++
+		for j := range len(known) {
+			if text[i] != known[j] {
+				diagonal++
+			}
+			diagonal, row[j+1] = row[j+1], min(diagonal, row[j]+1, row[j+1]+1)
+		}
+	}
+	return row[len(known)]
+}

@@ -1,0 +1,76 @@
+package dump
+
+import (
+	"cmp"
+	"encoding/json"
+	"reflect"
+	"slices"
+
+	kjson "k8s.io/apimachinery/pkg/util/json"
+)
+
+// Typos returns an error that names the unknown fields and enum values of objects without a resourceVersion. Other objects
+// come from an API server, which can be newer than this program.
+func (c *Cluster) Typos() error {
+	return c.typosWhere(func(_ identity, e *entry) bool { return e.object.GetResourceVersion() == "" && e.text != nil })
+}
+
+// NodeTypos is Typos for a file of Nodes that someone wrote or edited, with or without a resourceVersion.
+func (c *Cluster) NodeTypos() error {
+	return c.typosWhere(func(id identity, _ *entry) bool { return id.kind == nodeKind })
+}
+
+func (c *Cluster) typosWhere(isTyped func(identity, *entry) bool) error {
+	var list []*ObjectError
+	for id, e := range c.known {
+		if isTyped(id, e) {
+			list = append(list, e.typos(nil)...)
+		}
+	}
+	slices.SortStableFunc(list, func(a, b *ObjectError) int {
+		return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
+	})
+	return join(list)
+}
+
+// typos returns the unknown fields and values of an object, except those that the live object has too. That can be nil.
+func (e *entry) typos(live *entry) []*ObjectError {
+	accepted := map[string]bool{}
+	for _, u := range live.unknowns() {
+		accepted[childPath(u.in.Name(), u.name)] = true
+	}
+	var list []*ObjectError
+	root := reflect.TypeOf(e.object).Elem()
+	for _, u := range e.unknowns() {
+		if !accepted[childPath(u.in.Name(), u.name)] {
+			list = append(list, &ObjectError{
+				Place: e.place, Kind: root.Name(), Namespace: e.object.GetNamespace(), Name: e.object.GetName(), Err: &typoError{u, root},
+			})
+		}
+	}
+	return list
+}
+
+func (e *entry) unknowns() []unknown {
+	if e == nil {
+		return nil
+	}
+	text := e.text
+	if text == nil {
+		text, _ = json.Marshal(e.object) // it still has the enum values
+	}
+	var document map[string]any
+	_ = kjson.Unmarshal(text, &document) // the reader has decoded it before
+	if e.object.GetResourceVersion() != "" {
+		delete(document, "status") // the server wrote it
+	}
+	return findUnknown(document, reflect.TypeOf(e.object).Elem(), "")
+}
+
+// typoError searches the right form only if it is printed, because a file can have many mistakes.
+type typoError struct {
+	unknown
+	root reflect.Type
+}
+
+func (e *typoError) Error() string { return e.describe(e.root) }

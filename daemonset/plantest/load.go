@@ -1,0 +1,59 @@
+package plantest
+
+import (
+	"cmp"
+	"testing"
+
+	appsv1 "k8s.io/api/apps/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/dump"
+)
+
+// Load returns the snapshot of the only DaemonSet in a dump or a YAML fixture. For one of several, use [dump.Cluster.Snapshot].
+// The time is the newest one in the files, or [Now] if they have none. Load adds missing UIDs, also to owner references.
+//
+// The test fails if the files cannot be read, or for [dump.Cluster.Typos]. Load logs what was skipped or seems to be missing.
+func Load(tb testing.TB, paths ...string) daemonset.Snapshot {
+	tb.Helper()
+	cluster, err := dump.Load(paths...)
+	if err != nil {
+		tb.Fatalf("plantest: %v", err)
+	}
+	s, err := cluster.Snapshot("")
+	if err = cmp.Or(cluster.Typos(), err); err != nil {
+		tb.Fatalf("plantest: %v", err)
+	}
+	notes, _ := cluster.Check(cluster.DaemonSets()...) // Snapshot returns the same error
+	for _, note := range append(notes, cluster.Notes()...) {
+		tb.Logf("plantest: %s", note)
+	}
+	if s.Now.IsZero() {
+		s.Now = Now()
+	}
+	ds := s.Objects.DaemonSet
+	for _, pod := range s.Objects.Pods {
+		addUIDs(&pod.ObjectMeta, "pod-", ds)
+	}
+	for _, revision := range s.Objects.Revisions {
+		addUIDs(&revision.ObjectMeta, "revision-", ds)
+	}
+	ds.UID = uidOf(ds)
+	s.Objects.OtherPods = cluster.ObjectsOf(ds).OtherPods
+	return s
+}
+
+func uidOf(ds *appsv1.DaemonSet) types.UID {
+	return cmp.Or(ds.UID, types.UID("set-"+ds.Namespace+"/"+ds.Name))
+}
+
+func addUIDs(obj *metav1.ObjectMeta, prefix string, ds *appsv1.DaemonSet) {
+	obj.UID = cmp.Or(obj.UID, types.UID(prefix+obj.Name))
+	for i, owner := range obj.OwnerReferences {
+		if (owner.UID == "" || ds.UID == "") && owner.Kind == "DaemonSet" && owner.Name == ds.Name {
+			obj.OwnerReferences[i].UID = uidOf(ds)
+		}
+	}
+}

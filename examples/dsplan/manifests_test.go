@@ -1,0 +1,58 @@
+package main_test
+
+import (
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+func editedCase(t *testing.T, name string, edits ...string) string {
+	t.Helper()
+	text, err := os.ReadFile("testdata/files/" + name)
+	require.NoError(t, err)
+	return strings.NewReplacer(edits...).Replace(string(text))
+}
+
+func TestAnswersWithoutRevisions(t *testing.T) {
+	files := write(t, "image.yaml", editedCase(t, "with-image.yaml"), "policy.yaml", strings.TrimSpace(editedCase(t, "policy-first-line-indented.yaml")))
+	for _, args := range [][]string{
+		{"plan"}, {"status"}, {"explain"}, {"simulate"}, {"plan", "-policy", files[1]},
+		{"diff", "-with", files[0]}, {"simulate", "-with", files[0]}, {"simulate", "-with", files[0], "-policy", files[1]},
+	} {
+		args = append(args, "-f", "-")
+		want, got := dsplan(editedCase(t, "healthy.yaml"), args...), dsplan(editedCase(t, "no-revisions.yaml"), args...)
+		assert.Contains(t, got.err, "earlier templates are unknown", args)
+		got.err = ""
+		assert.Equal(t, want, got, args)
+	}
+}
+
+func TestChartsOnStandardInput(t *testing.T) {
+	future := func(indent, before, value string) []string {
+		return []string{"\n" + indent + before, "\n" + indent + "future: " + value + "\n" + indent + before}
+	}
+	edits := append(future("        ", "dnsPolicy", "1"), future("          ", "dnsPolicy", "1")...)
+	live := write(t, "live.yaml", editedCase(t, "healthy.yaml", edits...))[0]
+	same := editedCase(t, "with-same.yaml", future("      ", "containers", "1")...)
+	changed := strings.Replace(same, "future: 1", "future: 2", 1)
+	for _, tt := range []struct {
+		command, chart string
+		status         int
+		want           string
+	}{
+		{"diff", same, 0, "template: unchanged"},
+		{"diff", changed, 0, "replaced on 3 nodes"},
+		{"diff", editedCase(t, "healthy.yaml", "maxSurge", "maxSurg"), 1, `did you mean "maxSurge"?`},
+		{"simulate", changed + "---\n" + otherDaemonSet, 0, "not in the dump or not selected: other/other"},
+		{"simulate", editedCase(t, "with-misspelled.yaml"), 1, `did you mean "maxUnavailable"?`},
+		{"simulate", podNamed("test", ""), 1, "standard input: has no DaemonSets"},
+	} {
+		got := dsplan(tt.chart, tt.command, "-f", live, "-with", "-")
+		assert.Equal(t, tt.status, got.status, got)
+		assert.Contains(t, got.out+got.err, tt.want)
+		assert.Contains(t, got.err, `unknown field "spec.template.spec.future"`, "a warning for a typed object of -f")
+	}
+}
