@@ -94,15 +94,15 @@ func (c *Cluster) gapOf(ds *appsv1.DaemonSet) string {
 	return fmt.Sprintf("%s, but the dump lacks the nodes of %d", counts(current, "pod"), withoutNode)
 }
 
-// leastPods returns how many pods a complete dump has at least. Pods are listed at another moment than the status, and an
-// update deletes some in between.
+// leastPods returns how many pods a complete dump has at least. Pods are listed at another moment than the status. In
+// between, someone can delete one, and an update deletes more.
 func leastPods(ds *appsv1.DaemonSet) int {
 	status := &ds.Status
 	switch {
 	case ds.DeletionTimestamp != nil:
 		return 0
 	case status.ObservedGeneration >= ds.Generation && status.UpdatedNumberScheduled >= status.CurrentNumberScheduled:
-		return int(status.CurrentNumberScheduled)
+		return int(max(status.CurrentNumberScheduled-1, min(status.CurrentNumberScheduled, 1)))
 	}
 	budget, _ := rollout.BudgetFor(ds.Spec.UpdateStrategy, int(status.DesiredNumberScheduled)) // the plan reports the error
 	replaced := max(budget.MaxUnavailable, 1)

@@ -79,6 +79,11 @@ func TestInvalidObjects(t *testing.T) {
 			decoded := plans(t, got.out)
 			require.Len(t, decoded, 2)
 			first, other := decoded[0], decoded[1]
+			if strings.Contains(dump, `"Near"`) {
+				last := strings.LastIndex(got.err, "dsplan: ")
+				require.Contains(t, got.err[max(last, 0):], `operator: unknown value "Near"; want one of In, `)
+				got.err = got.err[:last]
+			}
 			isRead := !strings.HasPrefix(first.Error, "standard input: ")
 			assert.Equal(t, isRead && !strings.Contains(dump, `"kind":"Node"`), got.err == "dsplan: standard input: has no Nodes, so the DaemonSets need no pods\n", got.err)
 			assert.Equal(t, !isRead || strings.Contains(dump, `"kind":"Node"`), got.err == "", got.err)

@@ -19,8 +19,14 @@ func editedCase(t *testing.T, name string, edits ...string) string {
 func TestAnswersWithoutRevisions(t *testing.T) {
 	files := write(t, "image.yaml", editedCase(t, "with-image.yaml"), "policy.yaml", strings.TrimSpace(editedCase(t, "policy-first-line-indented.yaml")))
 	for _, args := range [][]string{
-		{"plan"}, {"status"}, {"explain"}, {"simulate"}, {"plan", "-policy", files[1]},
-		{"diff", "-with", files[0]}, {"simulate", "-with", files[0]}, {"simulate", "-with", files[0], "-policy", files[1]},
+		{"plan"},
+		{"status"},
+		{"explain"},
+		{"simulate"},
+		{"plan", "-policy", files[1]},
+		{"diff", "-with", files[0]},
+		{"simulate", "-with", files[0]},
+		{"simulate", "-with", files[0], "-policy", files[1]},
 	} {
 		args = append(args, "-f", "-")
 		want, got := dsplan(editedCase(t, "healthy.yaml"), args...), dsplan(editedCase(t, "no-revisions.yaml"), args...)

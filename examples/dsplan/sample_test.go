@@ -53,6 +53,7 @@ func TestSampleHashes(t *testing.T) {
 	text, err := os.ReadFile(fleet)
 	require.NoError(t, err)
 	withoutHistory := strings.ReplaceAll(string(text), "kind: ControllerRevision", "kind: Other")
+	withoutHistory = strings.ReplaceAll(withoutHistory, "observedGeneration: ", "observedGeneration: 0 # ") // so that none is inferred
 	first := plans(t, dsplan("", "plan", "-f", fleet, "-o", "json").out)
 	second := plans(t, dsplan(withoutHistory, "plan", "-f", "-", "-o", "json").out)
 	require.Len(t, second, len(first))
