@@ -220,6 +220,8 @@ func (l *loader) readPlain(in input) error {
 		return in.wrap(errEmpty)
 	case !in.named && !in.hasObjects(text):
 		return l.skip()
+	case kitPath.MatchString(in.path):
+		restoreEmpty(text)
 	}
 	return l.cluster.readText(source{name: in.name, implied: impliedBy(in.path)}, text)
 }

@@ -245,3 +245,29 @@ func TestBundleLogsNeedNoMemory(t *testing.T) {
 	runtime.ReadMemStats(&after)
 	assert.Less(t, after.TotalAlloc-before.TotalAlloc, uint64(len(data)/4))
 }
+
+func TestBundleWithQuotedNulls(t *testing.T) {
+	const text = daemonSetYAML + `  template:
+    metadata:
+      creationTimestamp: "null"
+    spec:
+      nodeSelector:
+        role: "null"
+      containers:
+      - args:
+        - "null"
+        - echo "null"
+      volumes:
+      - hostPath:
+          type: "null"
+`
+	for path, want := range map[string]string{"yamls/namespaced/demo/apps/v1/daemonsets.yaml": "", "daemonsets.yaml": "null"} {
+		c, err := dump.Load(bundle{path: text, "yamls/cluster/v1/nodes.yaml": nodeYAML + "status:\n  images:\n  - names: \"null\"\n"}.dir(t))
+		require.NoError(t, err)
+		require.NoError(t, c.Err())
+		spec := c.DaemonSets()[0].Objects.DaemonSet.Spec.Template.Spec
+		assert.Equal(t, map[string]string{"role": want}, spec.NodeSelector)
+		assert.Equal(t, []string{want, `echo "null"`}, spec.Containers[0].Args)
+		assert.EqualValues(t, want, *spec.Volumes[0].HostPath.Type)
+	}
+}

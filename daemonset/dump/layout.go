@@ -108,3 +108,23 @@ func (in input) hasObjects(text []byte) bool {
 	}
 	return has("apiVersion") && (neededKind.Match(text) || listItems.Match(text) && !kindOfList.Match(text)) // or it is cut off
 }
+
+// The support-bundle-kit of Rancher writes the string "null" both for null and for an empty string.
+var (
+	kitPath    = regexp.MustCompile(`/yamls/(cluster|namespaced/[^/]+)/(apps/)?v1/\w+\.yaml$`)
+	kitNullKey = regexp.MustCompile(`(Time|Timestamp|edAt|\b(time|timeAdded|items|names|sources)): $`)
+)
+
+// restoreEmpty restores these values in place. Otherwise a template with a hostPath would differ from its manifest.
+func restoreEmpty(text []byte) {
+	for line := range bytes.Lines(text) {
+		key, ok := bytes.CutSuffix(line, []byte("\"null\"\n"))
+		switch {
+		case !ok:
+		case kitNullKey.Match(key):
+			copy(line[len(key):], `null  `)
+		case bytes.HasSuffix(key, []byte(": ")) || bytes.HasSuffix(key, []byte("  - ")):
+			copy(line[len(key):], `""    `)
+		}
+	}
+}
