@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -134,6 +135,7 @@ func legacyGeneration(obj *appsv1.DaemonSet) (string, error) {
 	}
 	generation, err := strconv.ParseInt(text, 10, 64)
 	if err != nil {
+		_, err = strconv.ParseInt(plain.Clip(text), 10, 64) // the error quotes the text
 		return "", fmt.Errorf("%s: %w", appsv1.DeprecatedTemplateGeneration, err)
 	}
 	return strconv.FormatInt(generation, 10), nil

@@ -17,6 +17,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/dump"
 	kjson "k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/apimachinery/pkg/util/rand"
+
+	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 )
 
 // replaceDirective makes a strategic merge patch replace an object instead of merging into it.
@@ -80,6 +82,9 @@ func decodePatch(raw []byte) (*corev1.PodTemplateSpec, error) {
 }
 
 func decodeStrictly(raw []byte) (*patchDocument, error) {
+	if err := plain.CheckQuantities[patchDocument](raw); err != nil {
+		return nil, err
+	}
 	decoder := json.NewDecoder(bytes.NewReader(raw))
 	decoder.DisallowUnknownFields()
 	document := &patchDocument{}
@@ -171,7 +176,7 @@ func (m templateMatcher) confirms(raw []byte) (bool, error) {
 		return false, err
 	}
 	if directive := exact.Spec.Template.Directive; directive != replaceDirective {
-		return false, fmt.Errorf("its directive is %q and not %q", directive, replaceDirective)
+		return false, fmt.Errorf("its directive is %.40q and not %q", directive, replaceDirective)
 	}
 	return equality.Semantic.DeepEqual(m.template, &exact.Spec.Template.PodTemplateSpec), nil
 }

@@ -10,6 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/runtime"
 	kjson "k8s.io/apimachinery/pkg/util/json"
+
+	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 )
 
 // matcherFor returns the matcher for the template of the DaemonSet. The Go value lacks the fields that k8s.io/api does not
@@ -77,6 +79,9 @@ func decodeLeniently(patch []byte) (partialTemplate, error) {
 	var result partialTemplate
 	pruned, err := withoutNulls(patch)
 	if err != nil {
+		return result, err
+	}
+	if err := plain.CheckQuantities[patchDocument](pruned); err != nil {
 		return result, err
 	}
 	var document struct {

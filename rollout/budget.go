@@ -48,7 +48,7 @@ func BudgetFor(s appsv1.DaemonSetUpdateStrategy, desired int) (Budget, error) {
 		return Budget{}, nil
 	case appsv1.RollingUpdateDaemonSetStrategyType, "":
 	default:
-		return Budget{}, &FieldError{Field: "type", Err: fmt.Errorf("%q is not an update strategy", s.Type)}
+		return Budget{}, &FieldError{Field: "type", Err: fmt.Errorf("%.40q is not an update strategy", s.Type)}
 	}
 	var given appsv1.RollingUpdateDaemonSet
 	if s.RollingUpdate != nil {
@@ -104,16 +104,16 @@ func Scale(limit *intstr.IntOrString, missing, total int) (int, error) {
 func parsePercent(text string) (uint64, error) {
 	digits, ok := strings.CutSuffix(text, "%")
 	if !ok {
-		return 0, fmt.Errorf("%q is not a percentage", text)
+		return 0, fmt.Errorf("%.40q is not a percentage", text)
 	}
 	percent, err := strconv.ParseInt(digits, 10, 64)
 	switch {
 	case errors.Is(err, strconv.ErrRange):
-		return 0, fmt.Errorf("%q is out of range", text)
+		return 0, fmt.Errorf("%.40q is out of range", text)
 	case err != nil:
-		return 0, fmt.Errorf("%q is not a whole percentage", text)
+		return 0, fmt.Errorf("%.40q is not a whole percentage", text)
 	case percent < 0:
-		return 0, fmt.Errorf("%q is negative", text)
+		return 0, fmt.Errorf("%.40q is negative", text)
 	}
 	return uint64(percent), nil
 }

@@ -48,6 +48,17 @@ type Pace struct {
 	PerGroup    int       // the same limit for the nodes of each Terms.Group
 	Rollback    Reason    // why the update failed, so that the DaemonSet returns to the stable revision; usually empty
 	OnlyRepairs Reason    // why only steps of LimitRepair start; usually empty
+
+	// PerGroupPercent is PerGroup as a percentage of the nodes of each group, rounded up. Exempt nodes do not count.
+	PerGroupPercent int
+}
+
+// groupLimit returns the limit for a group of this size.
+func (p Pace) groupLimit(nodes int) int {
+	if p.PerGroupPercent <= 0 {
+		return p.PerGroup
+	}
+	return stricter(p.PerGroup, max(1, share(uint64(p.PerGroupPercent), uint64(nodes))))
 }
 
 // AllNodes is the Pace.Partition of a paused update.
@@ -198,6 +209,7 @@ func (p Pace) and(o Pace) Pace {
 	all.Canary = max(p.Canary, o.Canary)
 	all.InOrder = p.InOrder || o.InOrder
 	all.PerGroup = stricter(p.PerGroup, o.PerGroup)
+	all.PerGroupPercent = stricter(p.PerGroupPercent, o.PerGroupPercent)
 	all.Budget = stricter(p.Budget, o.Budget)
 	all.Rollback = cmp.Or(p.Rollback, o.Rollback)
 	all.OnlyRepairs = cmp.Or(p.OnlyRepairs, o.OnlyRepairs)

@@ -36,8 +36,22 @@ type Record struct {
 	KeepStable    bool `json:"keepStable,omitempty"`    // Rules.KeepStable, which must also apply while the policy is invalid
 }
 
-// ParseRecord reads a record in JSON. Another version is an error.
+// maxRecordBytes is four times what the API server allows for annotations.
+const maxRecordBytes = 1 << 20
+
+// ParseRecord reads a record in JSON. Another version is an error, and so is more than 1 MiB.
 func ParseRecord(data []byte) (Record, error) {
+	if len(data) > maxRecordBytes {
+		return Record{}, fmt.Errorf("it is longer than %d MiB", maxRecordBytes>>20)
+	}
+	r, err := decodeRecord(data)
+	if err != nil && len(err.Error()) > 200 { // errors about numbers and times quote the whole value
+		err = fmt.Errorf("%.200s (shortened)", err.Error())
+	}
+	return r, err
+}
+
+func decodeRecord(data []byte) (Record, error) {
 	var header struct{ Version int }
 	if err := json.Unmarshal(data, &header); err != nil {
 		return Record{}, err

@@ -2,6 +2,7 @@ package rollout_test
 
 import (
 	"encoding/json"
+	"strings"
 	"testing"
 	"time"
 
@@ -42,4 +43,35 @@ func TestUnreadableRecords(t *testing.T) {
 		_, err := rollout.ParseRecord([]byte(give))
 		require.Error(t, err, give)
 	}
+}
+
+func TestRecordLimits(t *testing.T) {
+	longest := version1 + strings.Repeat(" ", 1<<20-len(version1))
+	_, err := rollout.ParseRecord([]byte(longest))
+	require.NoError(t, err)
+	digits := strings.Repeat("9", 100_000)
+	for _, give := range []string{longest + " ", strings.Repeat("[", 100_000), `{"version":` + digits + `}`, `{"version":1,"started":"` + digits + `"}`} {
+		_, err := rollout.ParseRecord([]byte(give))
+		require.Error(t, err)
+		require.Less(t, len(err.Error()), 300)
+	}
+}
+
+// FuzzParseRecord checks that a record that can be read can also be stored and read again.
+func FuzzParseRecord(f *testing.F) {
+	f.Add([]byte(version1))
+	f.Add([]byte(`{"version":1,"attempt":1,"started":"0001-01-01T01:00:00+01:00","chosen":["30yGAfGl","3EyGAeyM","30yGAfGl"]}`))
+	f.Fuzz(func(t *testing.T, data []byte) {
+		record, err := rollout.ParseRecord(data)
+		if err != nil {
+			require.Less(t, len(err.Error()), 1000)
+			return
+		}
+		require.IsIncreasing(t, record.Chosen)
+		stored, err := json.Marshal(record)
+		require.NoError(t, err)
+		again, err := rollout.ParseRecord(stored)
+		require.NoError(t, err)
+		require.True(t, record.Equal(&again), "%s", stored)
+	})
 }

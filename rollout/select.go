@@ -104,13 +104,13 @@ func (t *Totals) budgetOf(left, unavailable int, unavailableIn func(*bucket) int
 	if t.pace.Budget > 0 {
 		result.all.restrict(t.pace.Budget-unavailable, TooManyUnavailable)
 	}
-	if t.pace.PerGroup == 0 {
+	if t.pace.PerGroup == 0 && t.pace.PerGroupPercent <= 0 {
 		return result
 	}
 	result.groups = map[string]*quota{}
 	for _, b := range t.buckets {
 		if b.group != "" {
-			result.groups[b.group] = cmp.Or(result.groups[b.group], &quota{t.pace.PerGroup, GroupLimitReached})
+			result.groups[b.group] = cmp.Or(result.groups[b.group], &quota{t.pace.groupLimit(t.groupSizes[b.group]), GroupLimitReached})
 			result.groups[b.group].nodes -= unavailableIn(b)
 		}
 	}

@@ -15,8 +15,9 @@ type Totals struct {
 
 	// These fields count eligible nodes, and only with a policy. All except progress leave out exempt nodes.
 	progress    Progress
-	started     int // nodes on which the update has started
-	unavailable int // nodes that Pace.Budget limits
+	started     int            // nodes on which the update has started
+	unavailable int            // nodes that Pace.Budget limits
+	groupSizes  map[string]int // by Terms.Group; buckets forget complete nodes
 
 	evidence // only with an Attempt
 
@@ -56,6 +57,7 @@ func (t *Totals) count(u *NodeUpdate, by int) {
 		if p.eligible && !p.terms.Exempt {
 			b := t.bucketOf(u)
 			t.started += by * (1 - p.progress.Outdated)
+			t.countInGroup(b.group, by)
 			b.incomplete += by * (1 - p.progress.Complete)
 			b.pending += by * p.progress.Pending
 			if p.progress.Pending > 0 && p.terms.Until.After(b.pendingUntil) {
@@ -75,6 +77,18 @@ func (t *Totals) count(u *NodeUpdate, by int) {
 			b.steps[u.Limit] += by
 			b.ineligible[u.Limit] += by * toInt(u.leavesIneligible())
 		}
+	}
+}
+
+func (t *Totals) countInGroup(group string, by int) {
+	if group == "" {
+		return
+	}
+	if t.groupSizes == nil {
+		t.groupSizes = map[string]int{}
+	}
+	if t.groupSizes[group] += by; t.groupSizes[group] == 0 {
+		delete(t.groupSizes, group)
 	}
 }
 

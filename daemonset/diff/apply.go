@@ -10,6 +10,8 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
+
+	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 )
 
 // restartedAt is the template annotation of kubectl rollout restart. Applying a manifest does not remove it.
@@ -87,7 +89,8 @@ func checkIdentity(stored, manifest *appsv1.DaemonSet) error {
 
 // lastApplied returns the manifest that kubectl apply stored in an annotation. It returns false if there is no valid one.
 func lastApplied(stored *appsv1.DaemonSet) (last appsv1.DaemonSet, ok bool) {
-	if json.Unmarshal([]byte(stored.Annotations[corev1.LastAppliedConfigAnnotation]), &last) != nil {
+	text := []byte(stored.Annotations[corev1.LastAppliedConfigAnnotation])
+	if plain.CheckQuantities[appsv1.DaemonSet](text) != nil || json.Unmarshal(text, &last) != nil {
 		return appsv1.DaemonSet{}, false
 	}
 	return last, true

@@ -87,6 +87,7 @@ type audit struct {
 	surging   int            // nodes that use maxSurge
 	disrupted int            // reached nodes without an available updated pod
 	used      map[string]int // unavailable or surging nodes by Terms.Group; all nodes are in the group ""
+	sizes     map[string]int // nodes that are not exempt, by Terms.Group
 
 	// These fields contain nodes that the plan changes.
 	unavailable []string // nodes that lose their only available pod
@@ -109,7 +110,7 @@ type nodeChange struct {
 // audit checks the next plan against the rules.
 func (s *simulation) audit(plan daemonset.Plan) []Violation {
 	s.followAttempt(plan)
-	a := audit{attempt: s.attempt, nodes: s.views(), used: map[string]int{}}
+	a := audit{attempt: s.attempt, nodes: s.views(), used: map[string]int{}, sizes: map[string]int{}}
 	a.idle = len(plan.Creates)+len(plan.Deletes) == 0 && plan.Reason == "" && plan.Rollout != nil &&
 		plan.Rollout.Phase != rollout.Phase(daemonset.UnreadableRecord) && plan.Rollout.Phase != rollout.Phase(daemonset.InvalidPolicy)
 	eligible := 0
@@ -197,6 +198,7 @@ func (a *audit) addUse(v *view) {
 	isDamaged := a.limitsDamage() && v.reached && !v.available()
 	a.lacking += toInt(isDamaged || v.wanted && !v.count.ready)
 	a.surging += toInt(isDamaged || v.wanted && v.count.surging())
+	a.sizes[v.terms.Group]++
 	a.disrupted += toInt(v.reached && !v.done())
 	if !v.available() || v.count.surging() {
 		for _, group := range groups(v.terms) {

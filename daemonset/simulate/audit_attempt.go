@@ -9,6 +9,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 	"github.com/daemonplan/daemonplan/placement"
 	"github.com/daemonplan/daemonplan/rollout"
 )
@@ -65,7 +66,8 @@ func (s *simulation) stableMatcher(revisions []*appsv1.ControllerRevision, a *at
 	}
 	for _, r := range revisions {
 		var patch appsv1.DaemonSet
-		if hash := hashOf(r.Labels); hash != "" && hash == a.Record.Stable && json.Unmarshal(r.Data.Raw, &patch) == nil {
+		if hash := hashOf(r.Labels); hash != "" && hash == a.Record.Stable &&
+			plain.CheckQuantities[appsv1.DaemonSet](r.Data.Raw) == nil && json.Unmarshal(r.Data.Raw, &patch) == nil {
 			return placement.NewMatcher(&patch.Spec.Template.Spec, s.options.Plan.Placement)
 		}
 	}

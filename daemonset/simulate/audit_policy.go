@@ -61,6 +61,8 @@ func (s *simulation) checkBudgets(a *audit, pace rollout.Pace) (violations []Vio
 		limit, nodes := pace.PerGroup, updating[group]
 		if group == "" {
 			limit = pace.Budget
+		} else if percent := min(pace.PerGroupPercent, 100); percent > 0 {
+			limit = min(cmp.Or(limit, math.MaxInt), max(1, (percent*a.sizes[group]+99)/100))
 		}
 		violations = append(violations, s.violation(PolicyBudget, cmp.Or(limit, math.MaxInt), a.used[group]+len(nodes), nodes)...)
 	}

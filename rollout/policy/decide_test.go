@@ -53,6 +53,18 @@ func TestDecide(t *testing.T) {
 			[]string{"wait a1 NodeDown", "wait b1 NoCanaryNodes"},
 		},
 		{
+			"percentage of a group", "each group has its own limit, rounded up", "perGroup: {nodeLabel: zone, maxUnavailable: 50%}",
+			rollout.Budget{MaxUnavailable: 9},
+			[]node{{"a1", outdated, 0}, {"a2", outdated, 0}, {"a3", outdated, 0}, {"b1", outdated, 0}, {"b2", outdated, 0}},
+			[]string{"delete a1 Outdated", "delete a2 Outdated", "wait a3 GroupLimitReached", "delete b1 Outdated", "wait b2 GroupLimitReached"},
+		},
+		{
+			"percentage of a group in two waves", "updated nodes count", "perGroup: {nodeLabel: zone, maxUnavailable: 30%}\nwaves: [{canary: a1}]",
+			rollout.Budget{MaxUnavailable: 9},
+			[]node{{"a1", updated, 0}, {"a2", outdated, 0}, {"a3", outdated, 0}, {"a4", outdated, 0}},
+			[]string{"delete a2 Outdated", "delete a3 Outdated", "wait a4 GroupLimitReached"},
+		},
+		{
 			"baking", "the wait ends after the bake time", "canary: {nodeSelector: {zone: a}}\nbakeTime: 10m",
 			rollout.Budget{MaxUnavailable: 2},
 			[]node{{"a1", updated, 0}, {"b1", outdated, 0}},

@@ -1,21 +1,14 @@
 package policy
 
 import (
-	"bytes"
-	"encoding/json"
-	"errors"
 	"fmt"
-	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/intstr"
-	"k8s.io/apimachinery/pkg/util/yaml"
 
 	"github.com/daemonplan/daemonplan/rollout"
 )
@@ -34,6 +27,8 @@ const Manual = "manual"
 
 // Spec describes a policy in YAML. Percentages are of the nodes that should run a pod, and are rounded up. The zero value
 // changes nothing.
+//
+// A Spec can be part of a custom resource. There it has only the forms of its Go types: [Parse] alone reads others, such as 1d.
 type Spec struct {
 	Paused         bool                `json:"paused,omitempty"`         // see Pause
 	SkipDownNodes  bool                `json:"skipDownNodes,omitempty"`  // see SkipDown
@@ -41,24 +36,33 @@ type Spec struct {
 	MaxUnavailable *intstr.IntOrString `json:"maxUnavailable,omitempty"` // number or percentage of nodes; see MaxUnavailable
 	PerGroup       *GroupSpec          `json:"perGroup,omitempty"`
 	Canary         *CanarySpec         `json:"canary,omitempty"`
-	Waves          []map[string]string `json:"waves,omitempty"`    // node labels of each wave; see Waves
-	BakeTime       *metav1.Duration    `json:"bakeTime,omitempty"` // for canary and waves; see Bake
-	Approval       string              `json:"approval,omitempty"` // empty or Manual, for canary and waves; see ApprovedAnnotation
-	Window         *Window             `json:"window,omitempty"`   // see During
+	Waves          []map[string]string `json:"waves,omitempty" or:"WaveSelectors"` // node labels of each wave; see Waves
+	BakeTime       *metav1.Duration    `json:"bakeTime,omitempty"`                 // for canary and waves; see Bake
+	Approval       string              `json:"approval,omitempty"`                 // empty or Manual, for canary and waves; see ApprovedAnnotation
+	Window         *Window             `json:"window,omitempty"`                   // see During
 	MaxFailed      *FailureSpec        `json:"maxFailed,omitempty"`
 	KeepStable     bool                `json:"keepStable,omitempty"` // see KeepStable
+
+	// WaveSelectors replaces Waves. Parse sets it if a wave has matchLabels or matchExpressions.
+	WaveSelectors []metav1.LabelSelector `json:"waveSelectors,omitempty"`
 }
 
 // GroupSpec describes [PerGroup].
 type GroupSpec struct {
 	NodeLabel      string `json:"nodeLabel"`
-	MaxUnavailable int    `json:"maxUnavailable"`
+	MaxUnavailable int    `json:"maxUnavailable" or:"Share"`
+
+	// Share is a limit such as 10% of the nodes of each group. Parse sets it if maxUnavailable is a percentage.
+	Share string `json:"share,omitempty"`
 }
 
 // CanarySpec describes [Canary] or [CanaryNodes]. Users set one of the fields.
 type CanarySpec struct {
 	Nodes        *intstr.IntOrString `json:"nodes,omitempty"` // number or percentage of nodes
-	NodeSelector map[string]string   `json:"nodeSelector,omitempty"`
+	NodeSelector map[string]string   `json:"nodeSelector,omitempty" or:"Selector"`
+
+	// Selector replaces NodeSelector. Parse sets it if nodeSelector has matchLabels or matchExpressions.
+	Selector *metav1.LabelSelector `json:"selector,omitempty"`
 }
 
 // FailureSpec describes [MaxFailed].
@@ -66,30 +70,6 @@ type FailureSpec struct {
 	Pods     int             `json:"pods"`
 	Deadline metav1.Duration `json:"deadline"`
 	Rollback bool            `json:"rollback,omitempty"`
-}
-
-// Parse reads a [Spec] in YAML or JSON, and checks it. Unknown and duplicate fields are errors, and so is a second document.
-func Parse(data []byte) (s Spec, err error) {
-	if regexp.MustCompile(`(?ms)^\s*[^#\s].*^(---|\.\.\.)`).Match(data) {
-		return s, errors.New("more than one YAML document; write all fields into one")
-	}
-	err = yaml.UnmarshalStrict(data, &s)
-	if err == nil && bytes.HasPrefix(bytes.TrimSpace(data), []byte("{")) { // the parser ignores text after the last brace
-		err = yaml.UnmarshalStrict(slices.Concat([]byte("["), data, []byte("\n]")), &[]Spec{})
-	}
-	if wrong := (*json.UnmarshalTypeError)(nil); errors.As(err, &wrong) {
-		if wrong.Field == "" {
-			return Spec{}, fmt.Errorf("must contain fields such as paused: true, not a single %s", wrong.Value)
-		}
-		return Spec{}, fmt.Errorf("%s: must not have the type %s", wrong.Field, wrong.Value)
-	}
-	if err != nil {
-		return Spec{}, errors.New(strings.NewReplacer("error unmarshaling JSON: while decoding JSON: ", "", "json: ", "").Replace(err.Error()))
-	}
-	if _, err = s.Policy(&appsv1.DaemonSet{}); err != nil {
-		return Spec{}, err
-	}
-	return s, nil
 }
 
 // FromAnnotation returns a value for Options.Policy of package daemonset. Each DaemonSet has its [Spec] in the annotation
@@ -100,11 +80,7 @@ func FromAnnotation(key string) func(*appsv1.DaemonSet) (rollout.Policy, error) 
 		if text == "" {
 			return Spec{}.Policy(ds)
 		}
-		s, err := Parse([]byte(text))
-		if err != nil {
-			return rollout.Policy{}, err
-		}
-		return s.Policy(ds)
+		return new(Spec).read([]byte(text), ds)
 	}
 }
 
@@ -128,11 +104,10 @@ func (s Spec) Policy(ds *appsv1.DaemonSet) (rollout.Policy, error) {
 	b.addSwitches(&s)
 	b.addScaled("partition", s.Partition, 0, Partition)
 	b.addScaled("maxUnavailable", s.MaxUnavailable, 1, MaxUnavailable)
-	if g := s.PerGroup; g != nil {
-		b.check(g.NodeLabel != "" && g.MaxUnavailable > 0, "perGroup: needs a nodeLabel, and a maxUnavailable of at least 1")
-		b.add(PerGroup(g.NodeLabel, g.MaxUnavailable))
+	if s.PerGroup != nil {
+		b.addGroups(s.PerGroup)
 	}
-	b.addOrder(&s, strings.FieldsFunc(ds.Annotations[ApprovedAnnotation], func(r rune) bool { return r == ',' || r == ' ' }))
+	b.addOrder(&s, ds.Annotations[ApprovedAnnotation])
 	if s.Window != nil {
 		p, err := During(*s.Window)
 		b.check(err == nil, "window.%v", err)
@@ -151,6 +126,7 @@ func (s Spec) Policy(ds *appsv1.DaemonSet) (rollout.Policy, error) {
 // builder collects the policies of a Spec and its first error.
 type builder struct {
 	policies []rollout.Policy
+	labels   int // see maxLabels
 	err      error
 }
 
@@ -187,35 +163,34 @@ func (b *builder) addSwitches(s *Spec) {
 	}
 }
 
+func (b *builder) addGroups(g *GroupSpec) {
+	hasLimit := g.MaxUnavailable > 0 || g.MaxUnavailable == 0 && g.Share != ""
+	b.check(g.NodeLabel != "" && hasLimit, "perGroup: needs a nodeLabel, and a maxUnavailable of at least 1")
+	b.checkLabel("perGroup.nodeLabel", g.NodeLabel)
+	b.add(PerGroup(g.NodeLabel, g.MaxUnavailable))
+	if g.Share != "" {
+		share := intstr.FromString(g.Share)
+		b.add(always(rollout.Pace{PerGroupPercent: b.checkScaled("perGroup.maxUnavailable", &share, 1)}))
+	}
+}
+
 // addOrder adds canary, waves, bakeTime and approval.
-func (b *builder) addOrder(s *Spec, approved []string) {
-	if c := s.Canary; c != nil {
-		b.check((c.Nodes != nil) != (len(c.NodeSelector) > 0), "canary: needs either nodes or nodeSelector")
-		if c.Nodes != nil {
-			b.checkScaled("canary.nodes", c.Nodes, 1)
-			b.add(scaledCanary(*c.Nodes))
-		}
-		if len(c.NodeSelector) > 0 {
-			b.add(CanaryNodes(labels.SelectorFromSet(c.NodeSelector)))
-		}
+func (b *builder) addOrder(s *Spec, approved string) {
+	if s.Canary != nil {
+		b.addCanary(s.Canary)
 	}
-	if len(s.Waves) > 0 {
-		selectors := make([]labels.Selector, len(s.Waves))
-		for i, wave := range s.Waves {
-			b.check(len(wave) > 0, "waves[%d]: must contain a node label", i)
-			selectors[i] = labels.SelectorFromSet(wave)
-		}
-		b.add(Waves(selectors...))
-	}
+	b.addWaves(s)
+	hasStages := s.Canary != nil || len(s.Waves)+len(s.WaveSelectors) > 0
 	if s.BakeTime != nil {
 		b.check(s.BakeTime.Duration > 0, "bakeTime: must be a duration such as 10m")
-		b.check(s.Canary != nil || len(s.Waves) > 0, "bakeTime: has no effect without canary or waves")
+		b.check(hasStages, "bakeTime: has no effect without canary or waves")
 		b.add(Bake(s.BakeTime.Duration))
 	}
 	if s.Approval != "" {
 		b.check(s.Approval == Manual, "approval: must be %s", Manual)
-		b.check(s.Canary != nil || len(s.Waves) > 0, "approval: has no effect without canary or waves")
-		b.add(Approval(approved...))
+		b.check(hasStages, "approval: has no effect without canary or waves")
+		b.check(len(approved) <= maxApprovedBytes, "the annotation %s is longer than %d KiB; remove old approvals", ApprovedAnnotation, maxApprovedBytes>>10)
+		b.add(Approval(strings.Fields(strings.ReplaceAll(approved, ",", " "))...))
 	}
 }
 
@@ -231,8 +206,10 @@ func (b *builder) addScaled(field string, nodes *intstr.IntOrString, least int, 
 	}))
 }
 
-func (b *builder) checkScaled(field string, nodes *intstr.IntOrString, least int) {
+// checkScaled returns the number for 100 nodes.
+func (b *builder) checkScaled(field string, nodes *intstr.IntOrString, least int) int {
 	n, err := rollout.Scale(nodes, 0, 100)
-	b.check(err == nil, "%s: %v", field, err)
+	b.check(err == nil, "%s: %v; write a value such as 2 or 10%%", field, err)
 	b.check(n >= least, "%s: must be at least %d", field, least)
+	return n
 }

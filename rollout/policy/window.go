@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -15,8 +14,8 @@ import (
 // starts or ends.
 type Window struct {
 	Start    string   `json:"start,omitempty"`    // such as 22:00; empty means midnight
-	End      string   `json:"end,omitempty"`      // such as 04:00, on the next day if it is not after Start; empty means midnight
-	Days     []string `json:"days,omitempty"`     // days on which the window opens, such as Sat; empty means every day
+	End      string   `json:"end,omitempty"`      // such as 04:00, on the next day if it is not after Start; empty or 24:00 means midnight
+	Days     []string `json:"days,omitempty"`     // days on which the window opens, such as Sat or Mon-Fri; empty means every day
 	TimeZone string   `json:"timeZone,omitempty"` // such as Europe/Berlin; empty means UTC
 }
 
@@ -53,26 +52,60 @@ func (w *Window) parse() (s schedule, err error) {
 	if s.start == s.end && len(w.Days) == 0 {
 		return s, errors.New("start: must not equal end, or the window never closes")
 	}
-	week := strings.Fields("Sun Mon Tue Wed Thu Fri Sat")
-	for i, name := range week {
-		s.days[i] = len(w.Days) == 0 || slices.Contains(w.Days, name)
-	}
-	if i := slices.IndexFunc(w.Days, func(d string) bool { return !slices.Contains(week, d) }); i >= 0 {
-		return s, fmt.Errorf("days: %q is not one of %v", w.Days[i], week)
+	if s.days, err = parseDays(w.Days); err != nil {
+		return s, err
 	}
 	if s.zone, err = time.LoadLocation(w.TimeZone); err != nil || s.zone == time.Local {
-		return s, fmt.Errorf("timeZone: %q is not in the time zone database", w.TimeZone)
+		return s, fmt.Errorf("timeZone: %.40q is not in the time zone database; write a name such as Europe/Berlin", w.TimeZone)
 	}
 	return s, nil
+}
+
+// parseDays reads days and ranges, also with commas between them. A range such as Fri-Mon includes the weekend.
+func parseDays(list []string) (days [7]bool, err error) {
+	if len(list) == 0 {
+		list = []string{"Sun-Sat"}
+	}
+	for text := range strings.SplitSeq(strings.Join(list, ","), ",") {
+		from, to, isRange := strings.Cut(text, "-")
+		if !isRange {
+			to = from
+		}
+		first, last := weekday(from), weekday(to)
+		if first < 0 || last < 0 || isRange && first == last { // Mon-Mon can mean a day or a week
+			return days, fmt.Errorf("days: %.40q is not a day or range such as Sat, Saturday or Mon-Fri", text)
+		}
+		for i := range (last-first+7)%7 + 1 {
+			days[(first+i)%7] = true
+		}
+	}
+	return days, nil
+}
+
+// weekday returns the day whose name starts with these three or more letters, or -1.
+func weekday(text string) int {
+	text = strings.TrimSpace(text)
+	for day := range 7 {
+		if name := time.Weekday(day).String(); len(text) >= 3 && strings.EqualFold(text, name[:min(len(text), len(name))]) {
+			return day
+		}
+	}
+	return -1
 }
 
 // minuteOf returns the minutes since midnight that a clock shows.
 func minuteOf(t time.Time) int { return t.Hour()*60 + t.Minute() }
 
 func parseClock(field, text string) (int, error) {
+	if text == "24:00" {
+		if field == "start" {
+			return 0, errors.New("start: 24:00 is the end of a day; write 00:00, and the days on which the window opens")
+		}
+		return 0, nil
+	}
 	t, err := time.Parse("15:04", cmp.Or(text, "00:00"))
 	if err != nil {
-		return 0, fmt.Errorf("%s: %q is not a time such as 22:00", field, text)
+		return 0, fmt.Errorf("%s: %.40q is not a time such as 22:00", field, text)
 	}
 	return minuteOf(t), nil
 }

@@ -1,0 +1,85 @@
+package policy
+
+import (
+	"cmp"
+	"fmt"
+	"reflect"
+	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
+
+	"github.com/daemonplan/daemonplan/internal/yamltext"
+	"github.com/daemonplan/daemonplan/rollout"
+)
+
+// The limits of a policy. README.md lists them.
+const (
+	maxBytes         = 64 << 10 // of the text, and again of what its aliases add
+	maxDepth         = 32
+	maxWaves         = 100
+	maxLabels        = 2000 // keys and listed values in all selectors, because plans compare them with every node
+	maxApprovedBytes = 16 << 10
+)
+
+// Parse reads a [Spec] in YAML or JSON, and checks it. It uses all of the text, or returns an error with the line and the field.
+// The text can have up to 64 KiB.
+func Parse(data []byte) (Spec, error) {
+	var s Spec
+	if _, err := s.read(data, &appsv1.DaemonSet{}); err != nil {
+		return Spec{}, err
+	}
+	return s, nil
+}
+
+// read fills the Spec, and returns its policy.
+func (s *Spec) read(data []byte, ds *appsv1.DaemonSet) (rollout.Policy, error) {
+	if len(data) > maxBytes {
+		return rollout.Policy{}, fmt.Errorf("the text is longer than %d KiB; shorten it", maxBytes>>10)
+	}
+	data = yamltext.Normalize(data)
+	root, err := yamltext.Parse(data, 1, yamltext.Limits{Depth: maxDepth, AliasBytes: maxBytes})
+	if err != nil {
+		return rollout.Policy{}, err
+	}
+	d := decoder{text: string(data), lines: map[string]int{}}
+	if !isNull(root) {
+		if err := d.decode(root, reflect.ValueOf(s).Elem(), ""); err != nil {
+			return rollout.Policy{}, err
+		}
+	}
+	p, err := s.Policy(ds)
+	if err != nil {
+		return p, d.locate(err)
+	}
+	return p, nil
+}
+
+// locate adds the line to an error of Spec.Policy, which starts with a field. A missing field has the line of its parent.
+func (d *decoder) locate(err error) error {
+	path, _, _ := strings.Cut(err.Error(), ": ")
+	if rest, ok := strings.CutPrefix(path, "waves"); ok && d.lines["waves"] == 0 {
+		path = "waveSelectors" + rest
+	}
+	for ; path != ""; path = path[:max(0, strings.LastIndexAny(path, ".["))] {
+		if line := d.lines[path]; line > 0 {
+			return d.errorAt(line, "", "%v", err)
+		}
+	}
+	return err
+}
+
+// errorAt returns an error for a line and a field, which can be empty. It names characters that editors insert unnoticed.
+func (d *decoder) errorAt(line int, path, format string, args ...any) error {
+	message := fmt.Sprintf(format, args...)
+	if path != "" {
+		message = path + ": " + message
+	}
+	lines := strings.Split(d.text, "\n")
+	switch text, _, _ := strings.Cut(lines[min(cmp.Or(line, 1), len(lines))-1], " #"); {
+	case strings.ContainsAny(text, "“”„‘’"):
+		message += `; replace the typographic quotes with "`
+	case strings.Contains(text, "\u00a0"):
+		message += "; replace the no-break spaces with spaces"
+	}
+	return fmt.Errorf("line %d: %s", line, message)
+}
