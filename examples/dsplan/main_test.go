@@ -120,7 +120,7 @@ func TestUsage(t *testing.T) {
 		{"ds with two slashes", []string{"plan", "-f", fleet, "-ds", "a/b/c"}, 2, "", `dsplan: invalid value "a/b/c" for flag -ds: want namespace/name`, ""},
 		{"standard input twice", []string{"plan", "-f", "-", "-f", "-"}, 2, "", "dsplan: -f - is given twice", "the second one would be empty"},
 		{"missing file", []string{"plan", "-f", "testdata/none.yaml"}, 1, "", "dsplan: open testdata/none.yaml: ", ""},
-		{"folder", []string{"plan", "-f", "testdata"}, 1, "", "dsplan: testdata: read testdata: ", ""},
+		{"folder", []string{"plan", "-f", "testdata/files/cluster-info"}, 0, "# demo/agent\n", "skipped", ""},
 		{"missing ds", []string{"plan", "-f", fleet, "-ds", "demo/agent"}, 1, "", "dsplan: testdata/fleet.yaml: has no DaemonSet demo/agent\n", ""},
 		{"no DaemonSets", []string{"plan", "-f", "-"}, 1, "", "dsplan: standard input: has no DaemonSets\n", "a dump is also empty if kubectl failed"},
 		{"no DaemonSets, with ds", []string{"plan", "-f", "-", "-ds", "demo/agent"}, 1, "", "dsplan: standard input: has no DaemonSet demo/agent\n", ""},
