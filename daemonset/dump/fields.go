@@ -115,13 +115,13 @@ func (u unknown) describe(root reflect.Type) string {
 // placesOf returns the paths of all fields with a name.
 func placesOf(name string, t reflect.Type, path string) []string {
 	var places []string
-	for field, inner := range fieldsOf(t) {
+	fields := fieldsOf(t)
+	for _, field := range slices.Sorted(maps.Keys(fields)) {
 		if field == name {
 			places = append(places, childPath(path, field))
 		}
-		places = append(places, placesOf(name, inner, childPath(path, field))...)
+		places = append(places, placesOf(name, fields[field], childPath(path, field))...)
 	}
-	slices.Sort(places)
 	return places
 }
 

@@ -1,6 +1,7 @@
 package dump
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -36,13 +37,20 @@ func (c *Cluster) Check(daemonSets ...DaemonSet) (notes []string, err error) {
 	}
 	if list := names[inferredHistory]; len(list) > 0 {
 		notes = append(notes, "has no ControllerRevisions of "+listSome(list)+". The pods agree with the stored status. "+
-			"Revision numbers and earlier templates are unknown, so a rollback to them cannot be recognized or planned")
+			"Revision numbers, rollout records and earlier templates are unknown, so a rollback cannot be recognized or planned")
 	}
-	if list := names[lostHistory]; len(list) > 0 {
-		err = fmt.Errorf("the dump has no ControllerRevisions of %s, and the updated pods differ from the stored status, "+
-			"so the output is wrong. Create the dump with: %s", listSome(list), dumpCommand)
+	return append(notes, unknown...), errors.Join(
+		historyError(names[lostHistory], "the updated pods differ from the stored status"),
+		historyError(names[lostRecord], "the rollout policy keeps the state of the running update there"),
+	)
+}
+
+func historyError(names []string, cause string) error {
+	if len(names) == 0 {
+		return nil
 	}
-	return append(notes, unknown...), err
+	return fmt.Errorf("the dump has no ControllerRevisions of %s, and %s, so the output is wrong. Create the dump with: %s",
+		listSome(names), cause, dumpCommand)
 }
 
 // missingKinds returns the kinds without any object, although a status counts some.

@@ -46,6 +46,8 @@ const (
 	dropRevision  = "kind: ControllerRevision=>kind: Deployment"
 	afterUndo     = "template.generation: '1'=>template.generation: '3'"
 	inRollout     = "updatedNumberScheduled: 3=>updatedNumberScheduled: 1"
+	noneUpdated   = "updatedNumberScheduled: 3=>updatedNumberScheduled: 0"
+	addPolicy     = "annotations:=>annotations:\n      daemonplan.dev/rollout-policy: 'approval: manual'"
 	fromServer    = "uid: u1=>uid: u1\n    resourceVersion: '7'"
 	futureSet     = "\n        dnsPolicy:=>\n        future: 1\n        dnsPolicy:"
 	futureHistory = "\n          dnsPolicy:=>\n          future: 1\n          dnsPolicy:"
@@ -57,21 +59,24 @@ func TestCheck(t *testing.T) {
 		edits     []string
 		note, err string
 	}{
-		"complete":                 {},
-		"no revisions":             {[]string{dropRevision}, "earlier templates are unknown", ""},
-		"no revisions after undo":  {[]string{dropRevision, afterUndo}, "", "no ControllerRevisions of demo/agent"},
-		"one pod shows the hash":   {[]string{dropRevision, afterUndo, "-generation: '1'=>-generation: '3'"}, "The pods agree", ""},
-		"no nodes":                 {[]string{dropNode, dropNode, dropNode}, "", "has no Nodes"},
-		"no pods":                  {[]string{dropPod, dropPod, dropPod}, "", "has no Pods"},
-		"fewer nodes":              {[]string{dropNode}, "counts 3 nodes, but the dump has 2", ""},
-		"other nodes":              {[]string{"name: n1=>name: n9", "name: n2=>name: n8"}, "lacks the nodes of 2", ""},
-		"fewer pods":               {[]string{dropPod, dropPod}, "counts 3 pods, but the dump has 1", ""},
-		"a pod was just deleted":   {[]string{dropPod}, "", ""},
-		"another namespace":        {[]string{dropPod, dropPod, "agent-n3\n    namespace: demo=>x"}, "namespace demo has none", ""},
-		"pods are being replaced":  {[]string{inRollout, dropPod, dropPod, "maxUnavailable: 1=>maxUnavailable: 2"}, "", ""},
-		"more pods than the limit": {[]string{inRollout, dropPod, dropPod}, "the dump has 1", ""},
-		"a node was deleted":       {[]string{dropNode, "Scheduled: 3=>Scheduled: 2", "Scheduled: 3=>Scheduled: 2"}, "", ""},
-		"a newer cluster":          {[]string{fromServer, futureSet}, "does not know: spec.future", ""},
+		"complete":                  {},
+		"no revisions":              {[]string{dropRevision}, "earlier templates are unknown", ""},
+		"no revisions after undo":   {[]string{dropRevision, afterUndo}, "", "no ControllerRevisions of demo/agent"},
+		"one pod shows the hash":    {[]string{dropRevision, afterUndo, "-generation: '1'=>-generation: '3'"}, "The pods agree", ""},
+		"no revisions in a rollout": {[]string{dropRevision, afterUndo, noneUpdated}, "The pods agree", ""},
+		"no record of a rollout":    {[]string{dropRevision, afterUndo, noneUpdated, addPolicy}, "", "the state of the running update"},
+		"no record after a rollout": {[]string{dropRevision, addPolicy}, "rollout records", ""},
+		"no nodes":                  {[]string{dropNode, dropNode, dropNode}, "", "has no Nodes"},
+		"no pods":                   {[]string{dropPod, dropPod, dropPod}, "", "has no Pods"},
+		"fewer nodes":               {[]string{dropNode}, "counts 3 nodes, but the dump has 2", ""},
+		"other nodes":               {[]string{"name: n1=>name: n9", "name: n2=>name: n8"}, "lacks the nodes of 2", ""},
+		"fewer pods":                {[]string{dropPod, dropPod}, "counts 3 pods, but the dump has 1", ""},
+		"a pod was just deleted":    {[]string{dropPod}, "", ""},
+		"another namespace":         {[]string{dropPod, dropPod, "agent-n3\n    namespace: demo=>x"}, "namespace demo has none", ""},
+		"pods are being replaced":   {[]string{inRollout, dropPod, dropPod, "maxUnavailable: 1=>maxUnavailable: 2"}, "", ""},
+		"more pods than the limit":  {[]string{inRollout, dropPod, dropPod}, "the dump has 1", ""},
+		"a node was deleted":        {[]string{dropNode, "Scheduled: 3=>Scheduled: 2", "Scheduled: 3=>Scheduled: 2"}, "", ""},
+		"a newer cluster":           {[]string{fromServer, futureSet}, "does not know: spec.future", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := editedFile(t, "agent.yaml", tt.edits...)

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
+	"maps"
 	"reflect"
 	"slices"
 	"strings"
@@ -16,6 +17,7 @@ import (
 	kjson "k8s.io/apimachinery/pkg/util/json"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/rollout/policy"
 )
 
 // history says why the revisions of a DaemonSet are not those of the cluster. It is zero if they are.
@@ -24,6 +26,7 @@ type history int
 const (
 	inferredHistory history = iota + 1 // the pods show the current revision
 	lostHistory                        // they do not
+	lostRecord                         // they do, but a policy needs the rollout record of that revision
 )
 
 // markPrefix begins the annotations that stand for unknown fields of a template.
@@ -74,6 +77,10 @@ func inferRevision(o *daemonset.Objects) history {
 		return lostHistory
 	}
 	*o = s.Objects
+	status := &o.DaemonSet.Status
+	if _, ok := o.DaemonSet.Annotations[policy.Annotation]; ok && status.UpdatedNumberScheduled < status.DesiredNumberScheduled {
+		return lostRecord
+	}
 	return inferredHistory
 }
 
@@ -155,11 +162,10 @@ func templateIn(text []byte) corev1.PodTemplateSpec {
 
 func markedFields(ds *appsv1.DaemonSet) []string {
 	var fields []string
-	for key := range ds.Spec.Template.Annotations {
+	for _, key := range slices.Sorted(maps.Keys(ds.Spec.Template.Annotations)) {
 		if field, ok := strings.CutPrefix(key, markPrefix); ok {
 			fields = append(fields, field)
 		}
 	}
-	slices.Sort(fields)
 	return fields
 }

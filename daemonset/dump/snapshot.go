@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -41,6 +42,12 @@ func (c *Cluster) entryOf(ds DaemonSet) *entry {
 	return c.known[identity{kind: daemonSetKind, namespace: ds.Namespace, name: ds.Name}]
 }
 
+func (c *Cluster) identities() []identity {
+	return slices.SortedFunc(maps.Keys(c.known), func(a, b identity) int {
+		return cmp.Or(cmp.Compare(a.kind, b.kind), cmp.Compare(a.namespace, b.namespace), cmp.Compare(a.name, b.name))
+	})
+}
+
 func withName(list []DaemonSet, name string) []DaemonSet {
 	return slices.DeleteFunc(slices.Clone(list), func(ds DaemonSet) bool { return name != "" && name != ds.Name && name != ds.key() })
 }
@@ -57,7 +64,8 @@ func listKeys(list []DaemonSet) string {
 // Times that can lie in the future, such as a deletionTimestamp, do not count.
 func (c *Cluster) Time() time.Time {
 	var last latestTime
-	for _, e := range c.known {
+	for _, id := range c.identities() {
+		e := c.known[id]
 		last.add(e.object.GetCreationTimestamp())
 		switch obj := e.object.(type) {
 		case *corev1.Node:

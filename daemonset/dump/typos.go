@@ -1,10 +1,8 @@
 package dump
 
 import (
-	"cmp"
 	"encoding/json"
 	"reflect"
-	"slices"
 
 	kjson "k8s.io/apimachinery/pkg/util/json"
 )
@@ -22,14 +20,11 @@ func (c *Cluster) NodeTypos() error {
 
 func (c *Cluster) typosWhere(isTyped func(identity, *entry) bool) error {
 	var list []*ObjectError
-	for id, e := range c.known {
-		if isTyped(id, e) {
+	for _, id := range c.identities() {
+		if e := c.known[id]; isTyped(id, e) {
 			list = append(list, e.typos(nil)...)
 		}
 	}
-	slices.SortStableFunc(list, func(a, b *ObjectError) int {
-		return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
-	})
 	return join(list)
 }
 
