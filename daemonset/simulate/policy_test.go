@@ -127,6 +127,7 @@ func TestAuditPolicy(t *testing.T) {
 		{"Pause", 0, policy.Pause(), simulate.Violation{Rule: simulate.PolicyWait, Got: 15}},
 		{"Partition", 0, policy.Partition(280), simulate.Violation{Rule: simulate.PolicyWait, Limit: 8, Got: 15}},
 		{"Canary", 0, policy.Canary(3), simulate.Violation{Rule: simulate.PolicyWait, Limit: 3, Got: 15}},
+		{"PerGroupPercent", 0, percentOfZone(1), simulate.Violation{Rule: simulate.PolicyBudget, Limit: 1, Got: 5}},
 		{"PerGroup", 0, policy.PerGroup(corev1.LabelTopologyZone, 4), simulate.Violation{Rule: simulate.PolicyBudget, Limit: 4, Got: 5}},
 		{"MaxUnavailable", 0, policy.MaxUnavailable(4), simulate.Violation{Rule: simulate.PolicyBudget, Limit: 4, Got: 15}},
 	} {
@@ -188,9 +189,9 @@ func randomPolicy(seed uint64) rollout.Policy {
 				Partition: max(r.IntN(16)-8, 0),
 				Canary:    max(r.IntN(8)-4, 0),
 				InOrder:   r.IntN(3) == 0,
-				PerGroup:  r.IntN(4),
-				Budget:    r.IntN(4),
-				Until:     next(now),
+				PerGroup:  r.IntN(4), PerGroupPercent: 20 * r.IntN(4),
+				Budget: r.IntN(4),
+				Until:  next(now),
 			}
 		},
 	}
@@ -237,4 +238,10 @@ func TestRandomSteer(t *testing.T) {
 	}
 	t.Log(plans, outcomes)
 	assert.NotZero(t, outcomes[simulate.Complete])
+}
+
+func percentOfZone(percent int) rollout.Policy {
+	p := policy.PerGroup(corev1.LabelTopologyZone, 0)
+	p.Update = func(rollout.Progress, time.Time) rollout.Pace { return rollout.Pace{PerGroupPercent: percent} }
+	return p
 }

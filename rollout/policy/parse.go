@@ -39,7 +39,7 @@ func (s *Spec) read(data []byte, ds *appsv1.DaemonSet) (rollout.Policy, error) {
 	data = yamltext.Normalize(data)
 	root, err := yamltext.Parse(data, 1, yamltext.Limits{Depth: maxDepth, AliasBytes: maxBytes})
 	if err != nil {
-		return rollout.Policy{}, err
+		return rollout.Policy{}, withHint(err, string(data))
 	}
 	d := decoder{text: string(data), lines: map[string]int{}}
 	if !isNull(root) {
@@ -52,6 +52,19 @@ func (s *Spec) read(data []byte, ds *appsv1.DaemonSet) (rollout.Policy, error) {
 		return p, d.locate(err)
 	}
 	return p, nil
+}
+
+// withHint extends a syntax error if the text has lines of another language.
+func withHint(err error, text string) error {
+	for line := range strings.Lines(text) {
+		if line = strings.TrimSpace(line); strings.HasPrefix(line, "//") {
+			return fmt.Errorf("%w; start comments with #, not with //", err)
+		}
+		if strings.HasPrefix(line, "```") {
+			return fmt.Errorf("%w; remove the Markdown fences", err)
+		}
+	}
+	return err
 }
 
 // locate adds the line to an error of Spec.Policy, which starts with a field. A missing field has the line of its parent.

@@ -57,6 +57,8 @@ var mistakes = []struct{ give, want string }{
 	{"canary:\n  nodes: {{ .Values.n }}", "^line 2: canary.nodes: must be a whole number"},
 	{"paused: true\nPaused: false", `^line 2: "paused" already set`},
 	{"paused:\u00a0true", "^line 1: .*no-break"},
+	{"```yaml\npaused: true\n```", "^line 1: .*Markdown"},
+	{"// stop\npaused: true", "^line 2: .*comments with #"},
 	{"bake_time: 1h", "write bakeTime$"},
 	{"partition: 010", "^line 1: partition: must be a whole number"},
 	{"partition: 4294967297", "^line 1: partition: must be a whole number"},

@@ -17,7 +17,7 @@ import (
 func scalarForm(t reflect.Type) string {
 	switch {
 	case t.Kind() == reflect.String:
-		return `a text such as "a" or ""`
+		return `a text ("" for an empty one)`
 	case t == reflect.TypeFor[bool]():
 		return "true or false"
 	case t == reflect.TypeFor[int]():
