@@ -15,7 +15,7 @@ type argument struct {
 
 // useArguments sorts arguments into further paths of -f, nodes, and the name of a DaemonSet.
 func (f *flags) useArguments(args []argument) error {
-	for i := 0; i < len(args); i++ {
+	for i := range args {
 		if a := args[i]; !f.acceptsNodes && isDaemonSetKind(a.text) && (!a.followsFile || !a.exists()) {
 			if i+1 < len(args) && !args[i+1].isPath() {
 				args[i+1] = argument{text: "ds/" + args[i+1].text}
