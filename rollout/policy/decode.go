@@ -81,7 +81,7 @@ func (d *decoder) mapping(n *yaml.Node, to reflect.Value, path string) error {
 	if err != nil {
 		return err
 	}
-	if selector, ok := to.Addr().Interface().(*metav1.LabelSelector); ok && !hasSelector(n) {
+	if selector, ok := reflect.TypeAssert[*metav1.LabelSelector](to.Addr()); ok && !hasSelector(n) {
 		to = reflect.ValueOf(&selector.MatchLabels).Elem()
 	}
 	if to.Kind() == reflect.Struct {

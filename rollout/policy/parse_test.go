@@ -2,6 +2,7 @@ package policy_test
 
 import (
 	"encoding/json"
+	"slices"
 	"strings"
 	"testing"
 
@@ -150,7 +151,7 @@ func TestSelectorText(t *testing.T) {
 
 // FuzzParse checks that errors have a line, that no text is ignored, and that a Spec survives being stored.
 func FuzzParse(f *testing.F) {
-	for _, tt := range append(forms[:len(forms):len(forms)], mistakes...) {
+	for _, tt := range slices.Concat(forms, mistakes) {
 		f.Add(tt.give)
 	}
 	type resource struct {

@@ -11,7 +11,9 @@ import (
 // it takes many minutes, and API servers check neither annotations nor the data of revisions.
 func CheckQuantities[T any](data []byte) error {
 	masked, found := bytes.Clone(data), false
-	isSeparator := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '.' && r != '+' && r != '-' }
+	isSeparator := func(r rune) bool {
+		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '.' && r != '+' && r != '-'
+	}
 	for word := range bytes.FieldsFuncSeq(masked, isSeparator) {
 		if isHuge(word) {
 			word[0], found = 'x', true // a text, such as a commit hash, stays valid, but a quantity does not
