@@ -15,6 +15,7 @@ import (
 // the packages whose results dsplan prints.
 func TestHelpKnowsEveryWord(t *testing.T) {
 	inCode, inOutput := regexp.MustCompile(`"([A-Z][a-z]+)+"`), regexp.MustCompile(`\b[A-Z][a-z]+([A-Z][a-z]+)+\b`)
+	fieldTag := regexp.MustCompile("`json:.*`") // names Go fields, which are never printed
 	found := map[string]string{}
 	for _, tt := range []struct {
 		files string
@@ -42,7 +43,7 @@ func TestHelpKnowsEveryWord(t *testing.T) {
 			}
 			content, err := os.ReadFile(file)
 			require.NoError(t, err)
-			for _, word := range tt.word.FindAllString(string(content), -1) {
+			for _, word := range tt.word.FindAllString(fieldTag.ReplaceAllString(string(content), ""), -1) {
 				found[strings.Trim(word, `"`)] = file
 			}
 		}
