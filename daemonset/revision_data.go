@@ -82,7 +82,7 @@ func decodePatch(raw []byte) (*corev1.PodTemplateSpec, error) {
 }
 
 func decodeStrictly(raw []byte) (*patchDocument, error) {
-	if err := plain.CheckQuantities[patchDocument](raw); err != nil {
+	if err := plain.CheckQuantities(raw, &patchDocument{}); err != nil {
 		return nil, err
 	}
 	decoder := json.NewDecoder(bytes.NewReader(raw))
@@ -189,7 +189,7 @@ func hashTemplate(patch []byte, collisions *int32) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return hashText(dump.ForHash(*template), collisions), nil // deprecated in v0.37, but its replacement would be a fifth direct dependency
+	return hashText(dump.ForHash(*template), collisions), nil // deprecated in v0.37, but its replacement would be another direct dependency
 }
 
 func hashText(text string, collisions *int32) string {

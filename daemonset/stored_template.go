@@ -81,7 +81,7 @@ func decodeLeniently(patch []byte) (partialTemplate, error) {
 	if err != nil {
 		return result, err
 	}
-	if err := plain.CheckQuantities[patchDocument](pruned); err != nil {
+	if err := plain.CheckQuantities(pruned, &patchDocument{}); err != nil {
 		return result, err
 	}
 	var document struct {

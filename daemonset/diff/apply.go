@@ -90,7 +90,7 @@ func checkIdentity(stored, manifest *appsv1.DaemonSet) error {
 // lastApplied returns the manifest that kubectl apply stored in an annotation. It returns false if there is no valid one.
 func lastApplied(stored *appsv1.DaemonSet) (last appsv1.DaemonSet, ok bool) {
 	text := []byte(stored.Annotations[corev1.LastAppliedConfigAnnotation])
-	if plain.CheckQuantities[appsv1.DaemonSet](text) != nil || json.Unmarshal(text, &last) != nil {
+	if plain.CheckQuantities(text, &appsv1.DaemonSet{}) != nil || json.Unmarshal(text, &last) != nil {
 		return appsv1.DaemonSet{}, false
 	}
 	return last, true

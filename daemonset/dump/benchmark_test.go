@@ -73,7 +73,7 @@ func watchHeap() func() uint64 {
 			select {
 			case result <- peak:
 				return
-			case <-time.After(10 * time.Millisecond):
+			case <-time.After(10 * time.Millisecond): //nolint:forbidigo // samples need a real clock
 			}
 		}
 	}()

@@ -24,7 +24,7 @@ type Cluster struct {
 	events     []*corev1.Event
 	notes      []string
 	changed    int // objects that the input has in several states
-	invalid    []*ObjectError
+	invalid    []*objectError
 	skipped    int // files
 }
 
@@ -63,7 +63,7 @@ func (c *Cluster) DaemonSets() []DaemonSet {
 }
 
 func (c *Cluster) errorOf(ds DaemonSet) error {
-	var relevant []*ObjectError
+	var relevant []*objectError
 	for _, e := range c.invalid {
 		if e.affects(ds) {
 			relevant = append(relevant, e)

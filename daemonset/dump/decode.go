@@ -13,6 +13,8 @@ import (
 	eventsv1 "k8s.io/api/events/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	kjson "k8s.io/apimachinery/pkg/util/json"
+
+	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 )
 
 // quotedNull matches a missing time as the support bundles of Rancher write it.
@@ -24,6 +26,9 @@ func decodeObject(text []byte, h header) (object, error) {
 		text = quotedNull.ReplaceAll(text, []byte("${1}null"))
 	}
 	obj := newObject(h)
+	if err := plain.CheckQuantities(text, obj); err != nil {
+		return nil, err
+	}
 	if err := kjson.Unmarshal(text, obj); err != nil {
 		return nil, nameField(err, text, h)
 	}

@@ -9,7 +9,7 @@ import (
 // even if the document is empty. Comments before the first "---" or after "..." are no documents.
 func documents(src source, file []byte) iter.Seq[part] {
 	return func(yield func(part) bool) {
-		place, counted := Place{File: src.name, Line: 1}, 0
+		place, counted := position{File: src.name, Line: 1}, 0
 		for offset, text := range segments(file) {
 			if contentStart(text) == len(text) && startsDocument(text) {
 				place.Document++

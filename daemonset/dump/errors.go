@@ -4,8 +4,8 @@ import (
 	"fmt"
 )
 
-// Place is the position of an object in a dump.
-type Place struct {
+// position says where an object is in a dump.
+type position struct {
 	File     string
 	Document int    // from 1
 	Item     string // in a list, such as "items[3]"; empty if the object is not in a list
@@ -13,7 +13,7 @@ type Place struct {
 }
 
 // String returns text such as "dump.yaml: document 1: items[3] (line 70)".
-func (p Place) String() string {
+func (p position) String() string {
 	text := fmt.Sprintf("%s: document %d", p.File, p.Document)
 	if p.Item != "" {
 		text += ": " + p.Item
@@ -24,16 +24,16 @@ func (p Place) String() string {
 	return text
 }
 
-// ObjectError reports an invalid object.
-type ObjectError struct {
-	Place     Place
+// objectError reports an invalid object.
+type objectError struct {
+	Place     position
 	Kind      string // empty if unknown
 	Namespace string // empty if unknown, and for a Node
 	Name      string // empty if unknown
 	Err       error
 }
 
-func (e *ObjectError) Error() string {
+func (e *objectError) Error() string {
 	text := e.Place.String() + ": "
 	if e.Kind != "" {
 		text += e.Kind + " "
@@ -48,11 +48,11 @@ func (e *ObjectError) Error() string {
 }
 
 // Unwrap returns the cause.
-func (e *ObjectError) Unwrap() error { return e.Err }
+func (e *objectError) Unwrap() error { return e.Err }
 
 // affects reports whether the plan for a DaemonSet could need the invalid object. An object of an unknown kind affects all
 // DaemonSets.
-func (e *ObjectError) affects(ds DaemonSet) bool {
+func (e *objectError) affects(ds DaemonSet) bool {
 	switch e.Kind {
 	case daemonSetKind:
 		return e.Namespace == ds.Namespace && e.Name == ds.Name
@@ -66,7 +66,7 @@ func (e *ObjectError) affects(ds DaemonSet) bool {
 const maxJoined = 3
 
 // join returns the errors as one error with one line, or nil if there are none.
-func join(list []*ObjectError) error {
+func join(list []*objectError) error {
 	var joined error
 	for i, e := range list {
 		switch i {

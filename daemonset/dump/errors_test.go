@@ -95,6 +95,11 @@ func TestInvalidObjects(t *testing.T) {
 			[]string{`demo/agent: error f0: document 1: items[1] (line 11): Pod demo/agent-aaaaa: status.conditions[1].lastProbeTime: parsing time "x" as "2006-01-02T15:04:05Z07:00": cannot parse "x" as "2006"`},
 		},
 		{
+			"huge quantity", "parsing it takes many minutes",
+			[]string{twoDaemonSets(`{"apiVersion":"v1","kind":"Pod","metadata":{"name":"p","namespace":"demo"},"spec":{"overhead":{"cpu":"1e-999999999"}}}`)},
+			[]string{"demo/agent: error f0: document 1: items[2]: Pod demo/p: contains a number with more than 1000 digits, or with more than 3 in its exponent", other},
+		},
+		{
 			"too many values", "each container takes 400 bytes",
 			[]string{twoDaemonSets(`{"apiVersion":"v1","kind":"Pod","metadata":{"name":"p","namespace":"demo"},"spec":{"containers":[{}` + strings.Repeat(",{}", 250_000) + "]}}")},
 			[]string{"demo/agent: error f0: document 1: items[2]: Pod demo/p: has more than 16 MiB or 250000 values", other},

@@ -4,8 +4,8 @@ import "bytes"
 
 // WholeToJSON converts a document as a whole.
 func WholeToJSON(text []byte) ([]byte, error) {
-	converted, _, err := toJSON(text, 1)
-	return converted, err
+	converted, err := toJSON(text, 1)
+	return converted.text, err
 }
 
 // ListToJSON converts a list item by item. ok is false if Read would convert it as a whole.
@@ -30,3 +30,12 @@ func ListToJSON(text []byte) (object []byte, ok bool) {
 	}
 	return frame, true
 }
+
+// Skipped returns the number of files that were not read, such as logs.
+func (c *Cluster) Skipped() int { return c.skipped }
+
+// The types of errors.
+type (
+	ObjectError = objectError
+	Place       = position
+)

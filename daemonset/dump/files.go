@@ -69,9 +69,6 @@ func (c *Cluster) Read(file string, r io.Reader) error {
 	return l.read(input{name: file, path: "/" + filepath.ToSlash(file), named: true}.from(r))
 }
 
-// Skipped returns the number of files that were not read, such as logs.
-func (c *Cluster) Skipped() int { return c.skipped }
-
 // input is a file, a stream or a member of an archive.
 type input struct {
 	name   string // for messages

@@ -75,13 +75,13 @@ func TestHostileFiles(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			var before, after runtime.MemStats
 			runtime.ReadMemStats(&before)
-			start := time.Now()
+			start := time.Now() //nolint:forbidigo // the refusal must be quick
 			err := (&dump.Cluster{}).Read("dump", strings.NewReader(tt.give))
 			runtime.ReadMemStats(&after)
 			require.ErrorContains(t, err, tt.want, tt.why)
 			assert.Less(t, len(err.Error()), 300, "the message does not repeat the file")
 			// The limits are high, because machines differ. Without protection, time and memory grow without limit.
-			assert.Less(t, time.Since(start), 20*time.Second)
+			assert.Less(t, time.Since(start), 20*time.Second) //nolint:forbidigo // as above
 			assert.Less(t, after.TotalAlloc-before.TotalAlloc, uint64(512*kib*kib))
 		})
 	}

@@ -110,14 +110,14 @@ func isBlankLine(line []byte) bool {
 
 // frameToJSON converts the frame. The error is not nil if its placeholders are not the items of the list.
 func (p listParts) frameToJSON() ([]byte, error) {
-	frame, _, err := toJSON(p.frame, 1)
+	frame, err := toJSON(p.frame, 1)
 	if err != nil {
 		return nil, err
 	}
 	want := slices.Repeat([]string{`"` + placeholder + `"`}, len(p.items))
-	for name, value := range members(frame) {
+	for name, value := range members(frame.text) {
 		if name == "items" && string(value) == "["+strings.Join(want, ",")+"]" {
-			return frame, nil
+			return frame.text, nil
 		}
 	}
 	return nil, errLarge

@@ -17,7 +17,7 @@ const redacted = "***HIDDEN***"
 
 // IsManifest reports whether the input has no Nodes. It then describes a change, as the output of Helm or kustomize does.
 func (c *Cluster) IsManifest() bool {
-	return len(c.nodes) == 0 && !slices.ContainsFunc(c.invalid, func(e *ObjectError) bool { return e.Kind == nodeKind })
+	return len(c.nodes) == 0 && !slices.ContainsFunc(c.invalid, func(e *objectError) bool { return e.Kind == nodeKind })
 }
 
 // Manifests returns the DaemonSets as manifests for the live cluster, and ignores all other kinds. Of their Objects, only
@@ -53,7 +53,7 @@ func (c *Cluster) Manifests(live *Cluster, namespace string) (manifests []Daemon
 }
 
 func (c *Cluster) manifestError(ds DaemonSet) error {
-	return join(slices.DeleteFunc(slices.Clone(c.invalid), func(e *ObjectError) bool {
+	return join(slices.DeleteFunc(slices.Clone(c.invalid), func(e *objectError) bool {
 		return e.Kind != daemonSetKind && e.Kind != "" || !e.affects(ds)
 	}))
 }
@@ -91,7 +91,7 @@ func (c *Cluster) checkManifest(ds *appsv1.DaemonSet, e, live *entry) error {
 	if part := missingPart(&ds.Spec, &stored.Spec); part != "" {
 		err := fmt.Errorf("%s is missing; a whole manifest is needed, not a patch. "+
 			"Create it with kustomize build, or with kubectl patch --dry-run=client -o yaml", part)
-		return &ObjectError{Place: e.place, Kind: daemonSetKind, Namespace: ds.Namespace, Name: ds.Name, Err: err}
+		return &objectError{Place: e.place, Kind: daemonSetKind, Namespace: ds.Namespace, Name: ds.Name, Err: err}
 	}
 	return nil
 }

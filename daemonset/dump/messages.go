@@ -21,19 +21,25 @@ var (
 	firstData = regexp.MustCompile(`^(---|[{\[#]|- |(apiVersion|kind|items|metadata):)`)
 )
 
+// noted is a text, with notes about the parts of its original that it lacks.
+type noted struct {
+	text  []byte
+	notes []string
+}
+
 // removeMessages empties the lines of a text that are messages or logs, so that other lines keep their numbers. It
-// overwrites the text. The notes say what it removed.
-func removeMessages(text []byte) (rest []byte, notes []string, err error) {
+// overwrites the text.
+func removeMessages(text []byte) (noted, error) {
 	var messages, failures skippedLines
 	preamble, logs := endOfPreamble(text), 0
-	rest = text[:0]
+	rest := text[:0]
 	for at := 0; at < len(text); {
 		end := lineEnd(text, at)
 		line := text[at:min(end, at+maxMatched)]
 		switch {
 		case bytes.HasPrefix(line, []byte("==== START logs for ")):
 			if end = endOfLog(text, at); end < 0 {
-				return nil, nil, fmt.Errorf("line %d: the log has no END line; the dump may be cut off", countLines(rest)+1)
+				return noted{}, fmt.Errorf("line %d: the log has no END line; the dump may be cut off", countLines(rest)+1)
 			}
 			logs++
 		case line[0] == ' ' || line[0] == '\n' || at >= preamble && !isMessage(line):
@@ -49,11 +55,11 @@ func removeMessages(text []byte) (rest []byte, notes []string, err error) {
 		}
 		at = end
 	}
-	notes = append(failures.note("objects can be missing; skipped error messages"), messages.note("skipped messages")...)
+	notes := append(failures.note("objects can be missing; skipped error messages"), messages.note("skipped messages")...)
 	if logs > 0 {
 		notes = append(notes, fmt.Sprintf("skipped logs of containers: %d", logs))
 	}
-	return rest, notes, nil
+	return noted{text: rest, notes: notes}, nil
 }
 
 func isMessage(line []byte) bool { return message.Match(line) || failure.Match(line) }

@@ -36,7 +36,7 @@ type object interface {
 type entry struct {
 	id           identity
 	object       object
-	place        Place
+	place        position
 	hasNamespace bool   // false if the namespace is the default
 	text         []byte // the JSON of a DaemonSet, or of another object that a person may have typed; otherwise nil
 }
@@ -60,7 +60,7 @@ func (d *decoder) item(p part) content {
 	}
 	h, err := readHeader(p.text, p.implied)
 	if err != nil {
-		return content{invalid: []*ObjectError{{Place: p.place, Err: err}}}
+		return content{invalid: []*objectError{{Place: p.place, Err: err}}}
 	}
 	return d.objectOrList(p, h)
 }
@@ -98,7 +98,7 @@ func (d *decoder) object(p part, h header) content {
 		e.object, err = decodeObject(p.text, h)
 	}
 	if err != nil {
-		return content{invalid: []*ObjectError{e.id.errorAt(p.place, err)}}
+		return content{invalid: []*objectError{e.id.errorAt(p.place, err)}}
 	}
 	e.hasNamespace = e.object.GetNamespace() != ""
 	e.object.SetNamespace(e.id.namespace)
@@ -110,8 +110,8 @@ func (d *decoder) object(p part, h header) content {
 	return content{entries: []*entry{e}}
 }
 
-func (id identity) errorAt(place Place, err error) *ObjectError {
-	return &ObjectError{Place: place, Kind: id.kind, Namespace: id.namespace, Name: id.name, Err: err}
+func (id identity) errorAt(place position, err error) *objectError {
+	return &objectError{Place: place, Kind: id.kind, Namespace: id.namespace, Name: id.name, Err: err}
 }
 
 // readIdentity reads the name of an object even if the rest of the object is invalid. As in kubectl, objects without a

@@ -11,7 +11,7 @@ import (
 // part is a document, or an item of a list.
 type part struct {
 	text    []byte
-	place   Place
+	place   position
 	implied header // for objects without a kind
 }
 
@@ -44,7 +44,7 @@ func (p part) items(items iter.Seq2[int, []byte], implied header) iter.Seq[part]
 // content is the result of decoding parts.
 type content struct {
 	entries   []*entry
-	invalid   []*ObjectError
+	invalid   []*objectError
 	notes     []string
 	expansion int   // bytes that aliases added
 	err       error // if it is not nil, the other fields are incomplete

@@ -29,12 +29,12 @@ type decoder struct {
 
 // readText adds the objects of a YAML or JSON text. It may overwrite the text. After an error, it adds nothing.
 func (c *Cluster) readText(src source, text []byte) error {
-	text, notes, err := removeMessages(yamltext.Normalize(text))
+	clean, err := removeMessages(yamltext.Normalize(text))
 	if err != nil {
 		return fmt.Errorf("%s: %w", src.name, err)
 	}
-	d := &decoder{mayBeTyped: len(text) <= maxTyped}
-	found := decodeAll(documents(src, text), func(p part) content {
+	d := &decoder{mayBeTyped: len(clean.text) <= maxTyped}
+	found := decodeAll(documents(src, clean.text), func(p part) content {
 		found := d.document(p)
 		if found.err != nil {
 			found.err = fmt.Errorf("document %d: %w", p.place.Document, found.err)
@@ -44,7 +44,7 @@ func (c *Cluster) readText(src source, text []byte) error {
 	if found.err != nil {
 		return fmt.Errorf("%s: %w", src.name, found.err)
 	}
-	for _, note := range append(notes, found.notes...) {
+	for _, note := range append(clean.notes, found.notes...) {
 		c.notes = append(c.notes, src.name+": "+note)
 	}
 	c.store(found)
@@ -85,7 +85,7 @@ func Lines(file string, r io.Reader) iter.Seq2[*Cluster, error] {
 	return func(yield func(*Cluster, error) bool) {
 		lines := bufio.NewScanner(r)
 		lines.Buffer(nil, maxLine)
-		at := Place{File: file}
+		at := position{File: file}
 		for at.Line = 1; lines.Scan(); at.Line++ {
 			text := bytes.TrimSpace(bytes.TrimPrefix(lines.Bytes(), []byte("\ufeff")))
 			if len(text) == 0 {

@@ -17,6 +17,7 @@ import (
 	kjson "k8s.io/apimachinery/pkg/util/json"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
 
@@ -156,7 +157,9 @@ func templateIn(text []byte) corev1.PodTemplateSpec {
 	var document struct {
 		Spec appsv1.DaemonSetSpec `json:"spec"`
 	}
-	_ = kjson.Unmarshal(text, &document) // the reader or the plan reports invalid text
+	if plain.CheckQuantities(text, &document) == nil {
+		_ = kjson.Unmarshal(text, &document) // the reader or the plan reports invalid text
+	}
 	return document.Spec.Template
 }
 

@@ -15,9 +15,8 @@ import (
 
 // jsonWriter writes YAML values as JSON, with the meaning that they have for kubectl.
 type jsonWriter struct {
-	text  []byte
-	notes []string
-	err   error // the first one
+	noted
+	err error // the first one
 }
 
 func (w *jsonWriter) fail(at *yaml.Node, message string) {

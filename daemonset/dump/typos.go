@@ -19,7 +19,7 @@ func (c *Cluster) NodeTypos() error {
 }
 
 func (c *Cluster) typosWhere(isTyped func(identity, *entry) bool) error {
-	var list []*ObjectError
+	var list []*objectError
 	for _, id := range c.identities() {
 		if e := c.known[id]; isTyped(id, e) {
 			list = append(list, e.typos(nil)...)
@@ -29,16 +29,16 @@ func (c *Cluster) typosWhere(isTyped func(identity, *entry) bool) error {
 }
 
 // typos returns the unknown fields and values of an object, except those that the live object has too. That can be nil.
-func (e *entry) typos(live *entry) []*ObjectError {
+func (e *entry) typos(live *entry) []*objectError {
 	accepted := map[string]bool{}
 	for _, u := range live.unknowns() {
 		accepted[childPath(u.in.Name(), u.name)] = true
 	}
-	var list []*ObjectError
+	var list []*objectError
 	root := reflect.TypeOf(e.object).Elem()
 	for _, u := range e.unknowns() {
 		if !accepted[childPath(u.in.Name(), u.name)] {
-			list = append(list, &ObjectError{
+			list = append(list, &objectError{
 				Place: e.place, Kind: root.Name(), Namespace: e.object.GetNamespace(), Name: e.object.GetName(), Err: &typoError{u, root},
 			})
 		}

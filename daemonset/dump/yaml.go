@@ -70,33 +70,33 @@ func (d *decoder) yamlList(p part, list listParts) content {
 
 // convert converts a part from YAML to JSON, and decodes that.
 func convert(p part, decode func(part) content) content {
-	converted, notes, err := toJSON(p.text, p.place.Line)
+	converted, err := toJSON(p.text, p.place.Line)
 	if err != nil {
 		return content{err: err}
 	}
 	const mostForQuotes = 3 // times the size of the YAML text
-	expansion := max(0, len(converted)-mostForQuotes*len(p.text))
-	p.text = converted
+	expansion := max(0, len(converted.text)-mostForQuotes*len(p.text))
+	p.text = converted.text
 	found := decode(p)
 	found.expansion += expansion
 	if len(found.entries) > 0 {
-		found.notes = append(found.notes, notes...)
+		found.notes = append(found.notes, converted.notes...)
 	}
 	return found
 }
 
 // toJSON converts a YAML value that begins in the given line of its file. The notes name repeated keys.
-func toJSON(text []byte, line int) (converted []byte, notes []string, err error) {
+func toJSON(text []byte, line int) (noted, error) {
 	if len(text) > maxWhole {
-		return nil, nil, errLarge
+		return noted{}, errLarge
 	}
 	value, err := yamltext.Parse(text, line, yamltext.Limits{Depth: maxDepth, AliasBytes: min(maxGrowth*len(text), maxExpansion)})
 	if err != nil {
-		return nil, nil, err
+		return noted{}, err
 	}
-	w := jsonWriter{text: make([]byte, 0, len(text))}
+	w := jsonWriter{noted: noted{text: make([]byte, 0, len(text))}}
 	w.value(value)
-	return w.text, w.notes, w.err
+	return w.noted, w.err
 }
 
 // otherBreaks contains characters that only YAML treats as line breaks. kubectl writes them into quoted strings, and indents

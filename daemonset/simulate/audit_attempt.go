@@ -67,7 +67,7 @@ func (s *simulation) stableMatcher(revisions []*appsv1.ControllerRevision, a *at
 	for _, r := range revisions {
 		var patch appsv1.DaemonSet
 		if hash := hashOf(r.Labels); hash != "" && hash == a.Record.Stable &&
-			plain.CheckQuantities[appsv1.DaemonSet](r.Data.Raw) == nil && json.Unmarshal(r.Data.Raw, &patch) == nil {
+			plain.CheckQuantities(r.Data.Raw, &appsv1.DaemonSet{}) == nil && json.Unmarshal(r.Data.Raw, &patch) == nil {
 			return placement.NewMatcher(&patch.Spec.Template.Spec, s.options.Plan.Placement)
 		}
 	}

@@ -28,7 +28,7 @@ var imports = map[string][]string{
 	"daemonset/status":             {"daemonset", "daemonset/steer", "daemonset/internal/inspect", "daemonset/internal/plain", "rollout", "backoff"},
 	"daemonset/simulate":           {"daemonset", "daemonset/internal/plain", "daemonset/steer", "placement", "placement/fit", "rollout", "backoff", "expectations", "internal/lifecycle"},
 	"daemonset/steer":              {"daemonset", "daemonset/internal/condition", "rollout", "rollout/policy"},
-	"daemonset/dump":               {"daemonset", "rollout/policy", "rollout", "internal/yamltext"},
+	"daemonset/dump":               {"daemonset", "daemonset/internal/plain", "rollout/policy", "rollout", "internal/yamltext"},
 	"daemonset/plantest":           {"daemonset", "daemonset/dump"},
 	"clusterapi":                   {"daemonset", "daemonset/events", "backoff", "expectations"}, // without placement and rollout, because it makes no decisions
 	"clusterapi/trim":              {"placement"},

@@ -4,12 +4,13 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
+	"reflect"
 	"unicode"
 )
 
-// CheckQuantities returns an error if decoding JSON into a T could meet a quantity such as 1e-999999999. Parsing or comparing
+// CheckQuantities returns an error if decoding JSON into the pointer target could meet a quantity such as 1e-999999999. Parsing or comparing
 // it takes many minutes, and API servers check neither annotations nor the data of revisions.
-func CheckQuantities[T any](data []byte) error {
+func CheckQuantities(data []byte, target any) error {
 	masked, found := bytes.Clone(data), false
 	isSeparator := func(r rune) bool {
 		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '.' && r != '+' && r != '-'
@@ -19,7 +20,7 @@ func CheckQuantities[T any](data []byte) error {
 			word[0], found = 'x', true // a text, such as a commit hash, stays valid, but a quantity does not
 		}
 	}
-	if found && json.Unmarshal(masked, new(T)) != nil {
+	if found && json.Unmarshal(masked, reflect.New(reflect.TypeOf(target).Elem()).Interface()) != nil {
 		return errors.New("contains a number with more than 1000 digits, or with more than 3 in its exponent")
 	}
 	return nil
