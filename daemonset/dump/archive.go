@@ -143,7 +143,7 @@ func (l *loader) readMember(in input, mode fs.FileMode, open func() (io.ReadClos
 		return in.wrap(errUnpacked)
 	case mode.IsDir():
 		return nil
-	case !mode.IsRegular() || isUnrelated(in.path):
+	case !mode.IsRegular() || isUnrelated(in.path) || manifestDir.MatchString(in.path):
 		return l.skip()
 	}
 	r, err := open()

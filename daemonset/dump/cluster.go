@@ -1,4 +1,5 @@
-// Package dump reads the objects of a cluster from the output of kubectl.
+// Package dump reads the objects of a cluster from the output of kubectl, from support bundles, and from manifests.
+// Start with [Load] and [Cluster.Snapshot]. The file docs/input.md of the repository lists the formats and limits.
 package dump
 
 import (
@@ -6,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -56,20 +58,11 @@ func (c *Cluster) DaemonSets() []DaemonSet {
 	sorted := slices.SortedFunc(maps.Values(found), func(a, b DaemonSet) int {
 		return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
 	})
+	errorOf := errorsByDaemonSet(c.invalid)
 	for i := range sorted {
-		sorted[i].Err = c.errorOf(sorted[i])
+		sorted[i].Err = errorOf(sorted[i])
 	}
 	return sorted
-}
-
-func (c *Cluster) errorOf(ds DaemonSet) error {
-	var relevant []*objectError
-	for _, e := range c.invalid {
-		if e.affects(ds) {
-			relevant = append(relevant, e)
-		}
-	}
-	return join(relevant)
 }
 
 // ObjectsOf returns the objects that a plan for ds needs. The Cluster does not have to contain ds.
@@ -98,9 +91,13 @@ const maxNotes = 10
 
 // Notes says which parts of the input are not used, such as logs, messages and older copies of objects. Show them to the user.
 func (c *Cluster) Notes() []string {
-	notes := slices.Clone(c.notes[:min(len(c.notes), maxNotes)])
-	if more := len(c.notes) - len(notes); more > 0 {
-		notes = append(notes, fmt.Sprintf("further notes of this kind: %d", more))
+	notes := slices.Clone(c.notes)
+	slices.SortStableFunc(notes, func(a, b string) int { return strings.Count(b, mayLackObjects) - strings.Count(a, mayLackObjects) })
+	if more := len(notes) - maxNotes; more > 0 {
+		notes = append(notes[:maxNotes], fmt.Sprintf("further notes: %d", more))
+	}
+	if err := join(slices.DeleteFunc(slices.Clone(c.invalid), func(e *objectError) bool { return e.Kind != podKind })); err != nil && !c.IsManifest() {
+		notes = append(notes, "the requests of invalid pods are unknown: "+err.Error())
 	}
 	if c.skipped > 0 {
 		notes = append(notes, fmt.Sprintf("logs and unrelated files that were skipped: %d", c.skipped))

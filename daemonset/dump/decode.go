@@ -22,19 +22,20 @@ var quotedNull = regexp.MustCompile(`((?:Time|Timestamp|edAt|timeAdded|"time)":\
 
 // decodeObject converts JSON to the type of its kind. Events of both groups become those of the core group.
 func decodeObject(text []byte, h header) (object, error) {
-	if bytes.Contains(text, []byte(`"null"`)) {
-		text = quotedNull.ReplaceAll(text, []byte("${1}null"))
-	}
 	obj := newObject(h)
 	if err := plain.CheckQuantities(text, obj); err != nil {
 		return nil, err
 	}
 	if err := kjson.Unmarshal(text, obj); err != nil {
+		if quotedNull.Match(text) {
+			return decodeObject(quotedNull.ReplaceAll(text, []byte("${1}null")), h)
+		}
 		return nil, nameField(err, text, h)
 	}
 	switch obj := obj.(type) {
 	case *appsv1.ControllerRevision:
 		normalizeJSON(&obj.Data)
+		obj.Data.Raw = bytes.ReplaceAll(obj.Data.Raw, []byte(`"creationTimestamp":"null"`), []byte(`"creationTimestamp":null`))
 	case *eventsv1.Event:
 		return coreEvent(obj), nil
 	}

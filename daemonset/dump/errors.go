@@ -50,33 +50,51 @@ func (e *objectError) Error() string {
 // Unwrap returns the cause.
 func (e *objectError) Unwrap() error { return e.Err }
 
-// affects reports whether the plan for a DaemonSet could need the invalid object. An object of an unknown kind affects all
-// DaemonSets.
-func (e *objectError) affects(ds DaemonSet) bool {
+// scope returns the DaemonSets whose plans could need the invalid object: one, those of a namespace, or all of them.
+func (e *objectError) scope() identity {
 	switch e.Kind {
 	case daemonSetKind:
-		return e.Namespace == ds.Namespace && e.Name == ds.Name
+		return identity{kind: daemonSetKind, namespace: e.Namespace, name: e.Name}
 	case podKind, revisionKind:
-		return e.Namespace == "" || e.Namespace == ds.Namespace
+		return identity{namespace: e.Namespace}
 	}
-	return true
+	return identity{}
+}
+
+// errorsByDaemonSet returns a function that joins the errors of the objects that the plan for a DaemonSet could need.
+func errorsByDaemonSet(invalid []*objectError) func(DaemonSet) error {
+	byScope := map[identity][]*objectError{}
+	for _, e := range invalid {
+		byScope[e.scope()] = append(byScope[e.scope()], e)
+	}
+	all := byScope[identity{}]
+	delete(byScope, identity{}) // because the namespace of an invalid DaemonSet can be empty
+	return func(ds DaemonSet) error {
+		own := identity{kind: daemonSetKind, namespace: ds.Namespace, name: ds.Name}
+		return join(byScope[own], byScope[identity{namespace: ds.Namespace}], all)
+	}
 }
 
 // maxJoined is the most errors that join includes, because every pod of a dump can be invalid.
 const maxJoined = 3
 
 // join returns the errors as one error with one line, or nil if there are none.
-func join(list []*objectError) error {
-	var joined error
-	for i, e := range list {
-		switch i {
-		case 0:
-			joined = e
-		case maxJoined:
-			return fmt.Errorf("%w; and %d more", joined, len(list)-i)
-		default:
-			joined = fmt.Errorf("%w; %w", joined, e)
-		}
+func join(lists ...[]*objectError) error {
+	var first []*objectError
+	total := 0
+	for _, list := range lists {
+		first = append(first, list[:min(len(list), maxJoined-len(first))]...)
+		total += len(list)
+	}
+	if total == 0 {
+		return nil
+	}
+	var joined error = first[0]
+	for _, e := range first[1:] {
+		joined = fmt.Errorf("%w; %w", joined, e)
+	}
+	if total > maxJoined {
+		return fmt.Errorf("%w; and %d more", joined, total-maxJoined)
 	}
 	return joined
 }

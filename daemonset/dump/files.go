@@ -45,7 +45,7 @@ func Load(paths ...string) (*Cluster, error) {
 
 // ReadPath is Read for a file, or for all files below a directory. There it follows links to files, but not to directories.
 func (c *Cluster) ReadPath(path string) error {
-	l := &loader{cluster: c}
+	l := &loader{cluster: c, root: fullPath(path)}
 	if info, err := os.Stat(path); err == nil && info.IsDir() {
 		return filepath.WalkDir(path+string(filepath.Separator), l.visit) // with the separator, the path can be a link
 	}
@@ -60,7 +60,7 @@ func (c *Cluster) ReadPath(path string) error {
 // Read adds the objects of a YAML or JSON file, or of a gzip, tar or zip archive. It keeps the fields of DaemonSets, Nodes,
 // Pods, ControllerRevisions and Events that plans and reports need, and ignores all other objects. It skips logs and
 // unrelated files, and writes nothing to disk. Messages contain the name of the file. A name such as pods.json gives the kind
-// of objects that have none.
+// of objects that have none. A newer state of an object overwrites the older one, also in earlier results.
 //
 // After an error, callers must not plan with the incomplete Cluster, because the plan would create the missing pods again.
 // If only one object is invalid, DaemonSet.Err reports it for each DaemonSet whose plan needs the object.
@@ -147,6 +147,7 @@ func fullPath(path string) string {
 // loader adds files to a Cluster, and counts what the limits cover.
 type loader struct {
 	cluster  *Cluster
+	root     string // the path that the caller named
 	files    int
 	declared int64 // bytes of all members of archives
 	inflated int64 // bytes from gzip
@@ -166,7 +167,8 @@ func (l *loader) visit(path string, entry fs.DirEntry, err error) error {
 	if l.files++; l.files > maxFiles {
 		return in.wrap(errFiles)
 	}
-	if info, err := os.Stat(path); isUnrelated(in.path) || err == nil && !info.Mode().IsRegular() { // a pipe would block
+	unrelated := isUnrelated(in.path) || manifestDir.MatchString(in.path) && fullPath(filepath.Dir(path)) != l.root
+	if info, err := os.Stat(path); unrelated || err == nil && !info.Mode().IsRegular() { // a pipe would block
 		return l.skip()
 	}
 	file, err := os.Open(path)

@@ -128,6 +128,17 @@ func (h header) isNeeded() bool {
 		h.kind == eventKind && h.group() == eventsv1.GroupName)
 }
 
+// meantKind returns the needed kind that the header names, also with a typing mistake, or an empty string. The groups of
+// custom resources contain a dot.
+func (h header) meantKind() string {
+	for _, kind := range []string{daemonSetKind, nodeKind, podKind, revisionKind} {
+		if strings.EqualFold(strings.TrimSuffix(h.kind, "s"), kind) && !strings.Contains(h.apiVersion, ".") {
+			return kind
+		}
+	}
+	return ""
+}
+
 func (h header) group() string {
 	group, _, ok := strings.Cut(h.apiVersion, "/")
 	if !ok {

@@ -26,10 +26,12 @@ var (
 	// unrelatedPath matches files that can look like a dump, but are none.
 	unrelatedPath = regexp.MustCompile(`/(` + strings.Join([]string{
 		`\._[^/]*`, // attributes of macOS
-		`(pod-manifests|etc/kubernetes/manifests|server/manifests|static-pod-resources/[^/]+)/[^/]+`,
 		`cluster-resources/custom-resources/.+|yamls/longhorn/[^/]+|analysis\.json`,
 		`supportbundle[^/]*/nodes/[^/]+\.zip|logs\.txt|[^/]+\.log([.-][\d-]+)?\.gz`,
 	}, "|") + `)$`)
+
+	// manifestDir matches the manifests that bundles copy from nodes. They are not the state of the cluster.
+	manifestDir = regexp.MustCompile(`/(pod-manifests|etc/kubernetes/manifests|server/manifests|static-pod-resources/[^/]+)/[^/]+$`)
 
 	// sideName matches the files without objects that a shell pattern finds in a bundle.
 	sideName = regexp.MustCompile(`(\.logs?([.-][\d-]+)?|\.html|\.md|-errors\.json|` +
@@ -43,7 +45,7 @@ var (
 	listItems  = regexp.MustCompile(`\n( {0,4}"items"|items):`)
 
 	// dumpStart matches the output of kubectl get, which can follow messages of kubectl.
-	dumpStart = regexp.MustCompile(`^((#|---|Warning: |Error from server|[IWE]\d{4} ).*\n){0,20}[\s\[{]*` +
+	dumpStart = regexp.MustCompile(`^(\n*(#|---|Warning: |Error from server|[IWE]\d{4} ).*\n)*[\s\[{]*` +
 		`("?kind"?: *"?\w+[",\s]+)?"?apiVersion"?: *"?(apps/)?v1\b`)
 )
 

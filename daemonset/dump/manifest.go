@@ -28,9 +28,10 @@ func (c *Cluster) IsManifest() bool {
 // fields and enum values, unless the live DaemonSet has them too.
 func (c *Cluster) Manifests(live *Cluster, namespace string) (manifests []DaemonSet, notes []string) {
 	existing, seen := live.DaemonSets(), map[string]int{}
+	errorOf := errorsByDaemonSet(slices.DeleteFunc(slices.Clone(c.invalid), func(e *objectError) bool { return e.Kind != daemonSetKind && e.Kind != "" }))
 	for _, written := range c.DaemonSets() {
 		e := c.entryOf(written)
-		m := DaemonSet{Namespace: written.Namespace, Name: written.Name, Err: c.manifestError(written)}
+		m := DaemonSet{Namespace: written.Namespace, Name: written.Name, Err: errorOf(written)}
 		if m.Namespace == metav1.NamespaceDefault && (e == nil || !e.hasNamespace) {
 			notes = append(notes, m.findNamespace(existing, namespace)...)
 		}
@@ -50,12 +51,6 @@ func (c *Cluster) Manifests(live *Cluster, namespace string) (manifests []Daemon
 		manifests = append(manifests, m)
 	}
 	return manifests, notes
-}
-
-func (c *Cluster) manifestError(ds DaemonSet) error {
-	return join(slices.DeleteFunc(slices.Clone(c.invalid), func(e *objectError) bool {
-		return e.Kind != daemonSetKind && e.Kind != "" || !e.affects(ds)
-	}))
 }
 
 // findNamespace sets the namespace or the error of a manifest, and returns notes.

@@ -10,6 +10,8 @@ import (
 // maxMatched is the most bytes of a line that patterns look at, because a JSON dump can be one line.
 const maxMatched = 200
 
+const mayLackObjects = "objects can be missing"
+
 var (
 	// failure matches the messages that mean that objects can be missing.
 	failure = regexp.MustCompile(`^(Error from server|[Ee]rror: |Unable to connect|The connection to the server)`)
@@ -17,8 +19,8 @@ var (
 	message = regexp.MustCompile(`^([IWEF]\d{4} \d\d:|(?i:warning): |\w+\.go:\d+: |No resources found|Cluster info dumped|` +
 		`(Pulled|Digest): |(HOOKS|MANIFEST):\n|\$ |` + "```)")
 	// data matches lines that can belong to an object, and firstData those that usually begin one.
-	data      = regexp.MustCompile(`^([\s{}\[\]#%"'&!?|>-]|\.\.\.\s|[a-z][\w.-]*\s*:\s)`)
-	firstData = regexp.MustCompile(`^(---|[{\[#]|- |(apiVersion|kind|items|metadata):)`)
+	data      = regexp.MustCompile(`^(\[[^\w]|[\s{}\]#%"'&!?|>-]|\.\.\.\s|[a-z][\w.-]*\s*:\s)`)
+	firstData = regexp.MustCompile(`^(---|[{#]|\[[^\w]|- |(apiVersion|kind|items|metadata):)`)
 )
 
 // noted is a text, with notes about the parts of its original that it lacks.
@@ -55,7 +57,7 @@ func removeMessages(text []byte) (noted, error) {
 		}
 		at = end
 	}
-	notes := append(failures.note("objects can be missing; skipped error messages"), messages.note("skipped messages")...)
+	notes := append(failures.note(mayLackObjects+"; skipped error messages"), messages.note("skipped messages")...)
 	if logs > 0 {
 		notes = append(notes, fmt.Sprintf("skipped logs of containers: %d", logs))
 	}

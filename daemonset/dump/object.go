@@ -2,8 +2,10 @@ package dump
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
+	"path"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -37,7 +39,8 @@ type entry struct {
 	id           identity
 	object       object
 	place        position
-	hasNamespace bool   // false if the namespace is the default
+	hasCopies    bool   // the input has the object in several states
+	hasNamespace bool   // false if the text names no namespace
 	text         []byte // the JSON of a DaemonSet, or of another object that a person may have typed; otherwise nil
 }
 
@@ -68,7 +71,7 @@ func (d *decoder) item(p part) content {
 func (d *decoder) objectOrList(p part, h header) content {
 	implied, isList := h.itemHeader(p.implied)
 	switch {
-	case !isList && h.isNeeded():
+	case !isList && (h.isNeeded() || h.meantKind() != ""):
 		return d.object(p, h)
 	case !isList:
 		return content{}
@@ -88,6 +91,9 @@ func (d *decoder) object(p part, h header) content {
 	e := &entry{id: readIdentity(h), place: p.place}
 	var err error
 	switch {
+	case !h.isNeeded():
+		group, _ := groupOf(e.id.kind)
+		err = fmt.Errorf("has the kind %q of %q; want %s of %s", h.kind, h.apiVersion, e.id.kind, path.Join(group, "v1"))
 	case e.id.name == "":
 		err = errNoName
 	case h.group() == oldGroup:
@@ -117,8 +123,8 @@ func (id identity) errorAt(place position, err error) *objectError {
 // readIdentity reads the name of an object even if the rest of the object is invalid. As in kubectl, objects without a
 // namespace are in the default one. The namespace is empty if it is not a string.
 func readIdentity(h header) identity {
-	id := identity{kind: h.kind}
-	if h.kind != nodeKind {
+	id := identity{kind: cmp.Or(h.meantKind(), h.kind)}
+	if id.kind != nodeKind {
 		id.namespace = metav1.NamespaceDefault
 	}
 	for name, value := range members(h.metadata) {
@@ -126,7 +132,7 @@ func readIdentity(h header) identity {
 		case "name":
 			id.name = stringOf(value)
 		case "namespace":
-			if h.kind != nodeKind && string(value) != `""` && !isNull(value) {
+			if id.kind != nodeKind && string(value) != `""` && !isNull(value) {
 				id.namespace = stringOf(value)
 			}
 		}

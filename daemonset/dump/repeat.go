@@ -65,5 +65,5 @@ func compareRecreated(a, b object) (int, error) {
 // redactions counts the values that troubleshoot has hidden.
 func redactions(obj object) int {
 	text, _ := json.Marshal(obj) // it was read from JSON
-	return bytes.Count(text, []byte("***HIDDEN***"))
+	return bytes.Count(text, []byte(redacted))
 }

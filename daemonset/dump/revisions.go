@@ -26,8 +26,8 @@ type history int
 
 const (
 	inferredHistory history = iota + 1 // the pods show the current revision
-	lostHistory                        // they do not
-	lostRecord                         // they do, but a policy needs the rollout record of that revision
+	lostHistory                        // the pods do not show it
+	lostRecord                         // the pods show it, but a policy needs the rollout record of that revision
 )
 
 // markPrefix begins the annotations that stand for unknown fields of a template.

@@ -58,7 +58,8 @@ func (c *Cluster) storeAgain(first, second *entry) {
 		c.invalid = append(c.invalid, second.id.errorAt(second.place, fmt.Errorf("differs from the one in %s: %w", first.place, err)))
 		return
 	}
-	if first.id.kind != eventKind {
+	if first.id.kind != eventKind && !first.hasCopies {
+		first.hasCopies = true
 		c.changed++
 	}
 	if keep == second.object {

@@ -30,6 +30,7 @@ func TestSkippedTextIsNoted(t *testing.T) {
 		{"kubectl", "E0310 12:00:00.0 1 a.go:1] a: b\nWarning: c: d\n" + all, `f: skipped messages: 2, such as "E0310 12:00:00.0 1 a.go:1] a: b"`},
 		{"Helm", "Pulled: a:1\nDigest: sha256:0\n---\n" + all, `f: skipped messages: 2, such as "Pulled: a:1"`},
 		{"any tool above JSON", "To sign in, open a page\n\n" + nodeJSON + "\n" + all, `f: skipped messages: 1, such as "To sign in, open a page"`},
+		{"brackets", "[INFO] login\n" + all, `f: skipped messages: 1, such as "[INFO] login"`},
 		{"between dumps", all + "No resources found\n" + podYAML, `f: skipped messages: 1, such as "No resources found"`},
 		{"code block", "```yaml\n" + all + "```\n", "f: skipped messages: 2, such as \"```yaml\""},
 		{"error", all + "Error from server (Forbidden): no\n", `f: objects can be missing; skipped error messages: 1, such as "Error from server (Forbidden): no"`},
@@ -107,4 +108,36 @@ spec: {containers: [{name: c, resources: {requests: {cpu: 1}}}]}
 status: {containerStatuses: [{name: c, allocatedResources: {cpu: 3}}]}
 `)
 	assert.Equal(t, "3", c.DaemonSets()[0].Objects.OtherPods[0].Status.ContainerStatuses[0].AllocatedResources.Cpu().String())
+}
+
+func TestMistypedKinds(t *testing.T) {
+	for _, header := range []string{"apps/v1\nkind: Daemonset", "v1\nkind: DaemonSet", "app/v1\nkind: daemonsets"} {
+		c := &dump.Cluster{}
+		require.NoError(t, c.Read("f", strings.NewReader("apiVersion: "+header+"\nmetadata: {name: a}\n")))
+		require.Len(t, c.DaemonSets(), 1)
+		require.ErrorContains(t, c.DaemonSets()[0].Err, "want DaemonSet of apps/v1")
+	}
+}
+
+func TestTextThatLooksLikeAMissingTime(t *testing.T) {
+	c := clusterOfText(t, nodeYAML+"  annotations: {restartedAt: 'null'}\n")
+	assert.Equal(t, "null", c.Nodes()[0].Annotations["restartedAt"])
+}
+
+func TestInvalidOtherPodIsNoted(t *testing.T) {
+	c := clusterOfText(t, all)
+	require.NoError(t, c.Read("g", strings.NewReader("{apiVersion: v1, kind: Pod}")))
+	require.NoError(t, c.DaemonSets()[0].Err)
+	assert.Equal(t, []string{"the requests of invalid pods are unknown: g: document 1: Pod has no metadata.name"}, c.Notes())
+}
+
+func TestNamedDirectoryOfManifests(t *testing.T) {
+	bundle := t.TempDir()
+	require.NoError(t, os.MkdirAll(bundle+"/server/manifests", 0o700))
+	require.NoError(t, os.WriteFile(bundle+"/server/manifests/a.yaml", []byte(daemonSetYAML), 0o600))
+	for path, want := range map[string]int{"": 0, "/server/manifests": 1, "/server/manifests/a.yaml": 1} {
+		c, err := dump.Load(bundle + path)
+		require.NoError(t, err)
+		assert.Len(t, c.DaemonSets(), want, path)
+	}
 }

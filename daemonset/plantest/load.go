@@ -28,12 +28,12 @@ func Load(tb testing.TB, paths ...string) daemonset.Snapshot {
 	}
 	notes, _ := cluster.Check(cluster.DaemonSets()...) // Snapshot returns the same error
 	for _, note := range append(notes, cluster.Notes()...) {
-		tb.Logf("plantest: %s", note)
+		tb.Logf("plantest: %v: %s", paths, note)
 	}
 	if s.Now.IsZero() {
 		s.Now = Now()
 	}
-	ds := s.Objects.DaemonSet
+	ds := s.Objects.DaemonSet // no other caller has this Cluster, so its objects can change
 	for _, pod := range s.Objects.Pods {
 		addUIDs(&pod.ObjectMeta, "pod-", ds)
 	}

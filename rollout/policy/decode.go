@@ -91,8 +91,10 @@ func (d *decoder) mapping(n *yaml.Node, to reflect.Value, path string) error {
 	for _, e := range entries {
 		value := reflect.New(to.Type().Elem()).Elem()
 		d.lines[keyPath(strings.TrimSuffix(path, ".matchLabels"), e.key)] = e.line // the builder has one path for both forms
-		if err := d.decode(e.value, value, keyPath(path, e.key)); err != nil {
-			return err
+		if !isNull(e.value) {                                                      // otherwise the label is empty, as that of a role
+			if err := d.decode(e.value, value, keyPath(path, e.key)); err != nil {
+				return err
+			}
 		}
 		to.SetMapIndex(reflect.ValueOf(e.key), value)
 	}

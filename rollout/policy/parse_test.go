@@ -70,7 +70,6 @@ var mistakes = []struct{ give, want string }{
 	{"perGroup: {nodeLabel: a, maxUnavailable: 1%, share: 2%}", "already set"},
 	{"waves:\n  zone: a", "^line 2: waves: must be a list"},
 	{"waves:\n- zone: a\n  zone: b", `^line 3: waves\[0\]: "zone" already set in line 2`},
-	{"waves:\n- zone:", `^line 2: .*zone.*has no value.*""`},
 	{"waves:\n- zone: !a", "^line 2: .*YAML tag"},
 	{"waves:\n- zone: “a”", "^line 2: .*typographic quotes"},
 	{"waves:\n- pool: x\n  zone: a, b", `^line 3: .*"a, b" is not a label value`},
@@ -190,4 +189,10 @@ func BenchmarkFromAnnotation(b *testing.B) {
 		_, err := parse("canary: {nodes: 1}\nbakeTime: 10m\nskipDownNodes: true\nmaxFailed: {pods: 1, deadline: 5m, rollback: true}")
 		require.NoError(b, err)
 	}
+}
+
+func TestLabelWithoutValueIsEmpty(t *testing.T) {
+	spec, err := policy.Parse([]byte("waves:\n- node-role.kubernetes.io/canary:"))
+	require.NoError(t, err)
+	require.Equal(t, []map[string]string{{"node-role.kubernetes.io/canary": ""}}, spec.Waves)
 }
