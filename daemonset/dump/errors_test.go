@@ -120,20 +120,20 @@ func TestInvalidObjects(t *testing.T) {
 				twoDaemonSets(podJSON),
 				strings.Replace(podJSON, `"name"`, `"uid":"2","name"`, 1),
 			},
-			[]string{"demo/agent: error f1: document 1: Pod demo/agent-aaaaa: differs from the one in f0: document 1: items[2]: it is unknown which one is newer", other},
+			[]string{"demo/agent: error f1: document 1: Pod demo/agent-aaaaa: differs from the one in f0: document 1: items[2]: it is unknown which one is newer; keep only one", other},
 		},
 		{
 			"different nodes with the same name", "every plan needs all nodes",
 			[]string{twoDaemonSets(nodeJSON, strings.Replace(nodeJSON, `"name"`, `"uid":"2","name"`, 1))},
 			[]string{
-				"demo/agent: error f0: document 1: items[3]: Node node-a: differs from the one in f0: document 1: items[2]: it is unknown which one is newer",
-				"other/agent: error f0: document 1: items[3]: Node node-a: differs from the one in f0: document 1: items[2]: it is unknown which one is newer",
+				"demo/agent: error f0: document 1: items[3]: Node node-a: differs from the one in f0: document 1: items[2]: it is unknown which one is newer; keep only one",
+				"other/agent: error f0: document 1: items[3]: Node node-a: differs from the one in f0: document 1: items[2]: it is unknown which one is newer; keep only one",
 			},
 		},
 		{
 			"different DaemonSets with the same name", "other plans do not need them",
 			[]string{twoDaemonSets(strings.Replace(daemonSetJSON, `"name"`, `"uid":"2","name"`, 1))},
-			[]string{"demo/agent: error f0: document 1: items[2]: DaemonSet demo/agent: differs from the one in f0: document 1: items[0]: it is unknown which one is newer", other},
+			[]string{"demo/agent: error f0: document 1: items[2]: DaemonSet demo/agent: differs from the one in f0: document 1: items[0]: it is unknown which one is newer; keep only one", other},
 		},
 		{
 			"the same quantity in two forms", "the values are equal",

@@ -47,6 +47,9 @@ func Load(paths ...string) (*Cluster, error) {
 func (c *Cluster) ReadPath(path string) error {
 	l := &loader{cluster: c, root: fullPath(path)}
 	if info, err := os.Stat(path); err == nil && info.IsDir() {
+		if err := checkRendered(path); err != nil {
+			return err
+		}
 		return filepath.WalkDir(path+string(filepath.Separator), l.visit) // with the separator, the path can be a link
 	}
 	file, err := os.Open(path)
@@ -55,6 +58,16 @@ func (c *Cluster) ReadPath(path string) error {
 	}
 	defer file.Close()
 	return l.read(input{name: path, path: fullPath(path), named: true}.from(file))
+}
+
+// checkRendered returns an error for a directory whose files a tool changes before they reach a cluster.
+func checkRendered(dir string) error {
+	for _, source := range [][2]string{{"kustomization.yaml", "kubectl kustomize"}, {"kustomization.yml", "kubectl kustomize"}, {"Chart.yaml", "helm template"}} {
+		if _, err := os.Stat(filepath.Join(dir, source[0])); err == nil {
+			return fmt.Errorf("%s: contains %s; pass the output of %s instead", dir, source[0], source[1])
+		}
+	}
+	return nil
 }
 
 // Read adds the objects of a YAML or JSON file, or of a gzip, tar or zip archive. It keeps the fields of DaemonSets, Nodes,

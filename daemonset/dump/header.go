@@ -28,7 +28,7 @@ var (
 	errNoObject     = errors.New("is not an object")
 	errNoKind       = errors.New("has no kind; it may be cut off")
 	errNoItems      = errors.New("is a list without items; it may be cut off")
-	errNoAPIVersion = errors.New("has no apiVersion")
+	errNoAPIVersion = errors.New("has no apiVersion, such as v1 or apps/v1")
 )
 
 // header contains the members that all objects have.
@@ -132,7 +132,7 @@ func (h header) isNeeded() bool {
 // custom resources contain a dot.
 func (h header) meantKind() string {
 	for _, kind := range []string{daemonSetKind, nodeKind, podKind, revisionKind} {
-		if strings.EqualFold(strings.TrimSuffix(h.kind, "s"), kind) && !strings.Contains(h.apiVersion, ".") {
+		if !strings.Contains(h.apiVersion, ".") && editDistance(h.kind, kind) <= 1+len(kind)/8 {
 			return kind
 		}
 	}

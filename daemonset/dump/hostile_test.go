@@ -56,6 +56,7 @@ func TestHostileFiles(t *testing.T) {
 			strings.Repeat("---\napiVersion: v1\nkind: Service\na: &a "+strings.Repeat("x", 10*kib)+"\nb: ["+strings.Repeat("*a,", 80)+"]\n", 100),
 			"aliases expand to more than 32 MiB",
 		},
+		{"many items", "", "items:\n" + strings.Repeat("- a\n", kib*kib), "has more than 1000000 items"},
 		{"alias of itself", "", "a: &a [*a]\n#" + strings.Repeat("x", kib), "line 1: values are nested more than 500 deep"},
 		{"invalid items", "each error takes memory", "[{}" + strings.Repeat(",7", kib*kib) + "]", "has more than 200000 invalid objects"},
 		{"brackets, YAML", "", "a: " + strings.Repeat("[", kib*kib), "exceeded max depth"},

@@ -40,9 +40,10 @@ var (
 
 // Patterns of YAML and JSON.
 var (
-	neededKind = regexp.MustCompile(`kind["']?\s*:\s*["']?(DaemonSet|Node|Pod|ControllerRevision|Event)(List)?\b`)
-	kindOfList = regexp.MustCompile(`kind"?: *"?\w*List\b`)
-	listItems  = regexp.MustCompile(`\n( {0,4}"items"|items):`)
+	neededKind  = regexp.MustCompile(`kind["']?\s*:\s*["']?(DaemonSet|Node|Pod|ControllerRevision|Event)(List)?\b`)
+	typedHeader = regexp.MustCompile(`(?im)^(kind: *(DaemonSet|Node|Pod)|apiVersion: *apps/v1)\s`) // the other half can be missing
+	kindOfList  = regexp.MustCompile(`kind"?: *"?\w*List\b`)
+	listItems   = regexp.MustCompile(`\n( {0,4}"items"|items):`)
 
 	// dumpStart matches the output of kubectl get, which can follow messages of kubectl.
 	dumpStart = regexp.MustCompile(`^(\n*(#|---|Warning: |Error from server|[IWE]\d{4} ).*\n)*[\s\[{]*` +
@@ -108,7 +109,8 @@ func (in input) hasObjects(text []byte) bool {
 	case in.mustHaveObjects() || impliedBy(in.path).kind == eventKind:
 		return true
 	}
-	return has("apiVersion") && (neededKind.Match(text) || listItems.Match(text) && !kindOfList.Match(text)) // or it is cut off
+	return has("apiVersion") && (neededKind.Match(text) || listItems.Match(text) && !kindOfList.Match(text)) || // or it is cut off
+		len(text) <= maxTyped && typedHeader.Match(text)
 }
 
 // The support-bundle-kit of Rancher writes the string "null" both for null and for an empty string.

@@ -7,7 +7,10 @@ import (
 )
 
 // placeholder replaces an item in the frame of a list.
-const placeholder = "dsplan-item"
+const placeholder = "i_"
+
+// maxItems limits a YAML list, because its frame is converted as a whole. Splitting stops after one more item.
+const maxItems = 1_000_000
 
 // listParts contains the parts of a YAML list. Each item that can be converted on its own means the same in the list.
 type listParts struct {
@@ -56,7 +59,9 @@ func flowItems(mapping []byte) [][]byte {
 			if !isObject(item) {
 				return nil
 			}
-			items = append(items, item)
+			if items = append(items, item); len(items) > maxItems {
+				break
+			}
 		}
 		break
 	}
@@ -78,7 +83,9 @@ func blockItems(text []byte, column int) listParts {
 		for end < len(text) && (indentOf(text[end:]) > indent || isBlankLine(text[end:])) {
 			end = lineEnd(text, end)
 		}
-		items = append(items, text[at:end])
+		if items = append(items, text[at:end]); len(items) > maxItems {
+			break
+		}
 		at = end
 	}
 	return newParts(text, items, strings.Repeat(" ", indent)+"- "+placeholder+"\n")

@@ -2,6 +2,7 @@ package dump
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"regexp"
 	"strings"
@@ -10,7 +11,10 @@ import (
 // maxMatched is the most bytes of a line that patterns look at, because a JSON dump can be one line.
 const maxMatched = 200
 
-const mayLackObjects = "objects can be missing"
+const (
+	mayLackObjects = "objects can be missing"
+	logStart       = "==== START logs for "
+)
 
 var (
 	// failure matches the messages that mean that objects can be missing.
@@ -18,6 +22,10 @@ var (
 	// message matches the other lines that kubectl, Helm and terminals put between objects.
 	message = regexp.MustCompile(`^([IWEF]\d{4} \d\d:|(?i:warning): |\w+\.go:\d+: |No resources found|Cluster info dumped|` +
 		`(Pulled|Digest): |(HOOKS|MANIFEST):\n|\$ |` + "```)")
+	// continuation matches the further lines of a message of kubectl -v=8.
+	continuation = regexp.MustCompile(`^(\t.*\n| >.*\n)*`)
+	// table matches the default output of kubectl get, and that of -o name.
+	table = regexp.MustCompile(`^(NAME(SPACE)?  |(daemonset\.apps|node|pod)/)`)
 	// data matches lines that can belong to an object, and firstData those that usually begin one.
 	data      = regexp.MustCompile(`^(\[[^\w]|[\s{}\]#%"'&!?|>-]|\.\.\.\s|[a-z][\w.-]*\s*:\s)`)
 	firstData = regexp.MustCompile(`^(---|[{#]|\[[^\w]|- |(apiVersion|kind|items|metadata):)`)
@@ -34,19 +42,22 @@ type noted struct {
 func removeMessages(text []byte) (noted, error) {
 	var messages, failures skippedLines
 	preamble, logs := endOfPreamble(text), 0
+	if preamble == 0 && table.Match(text) {
+		return noted{}, errors.New("is a table or a list of names; create the dump with: " + dumpCommand)
+	}
 	rest := text[:0]
 	for at := 0; at < len(text); {
-		end := lineEnd(text, at)
-		line := text[at:min(end, at+maxMatched)]
+		end := endOfMessage(text, at, preamble)
+		line := text[at:min(lineEnd(text, at), at+maxMatched)]
 		switch {
-		case bytes.HasPrefix(line, []byte("==== START logs for ")):
-			if end = endOfLog(text, at); end < 0 {
-				return noted{}, fmt.Errorf("line %d: the log has no END line; the dump may be cut off", countLines(rest)+1)
-			}
-			logs++
-		case line[0] == ' ' || line[0] == '\n' || at >= preamble && !isMessage(line):
+		case end < 0:
+			return noted{}, fmt.Errorf("line %d: the log has no END line; the dump may be cut off", countLines(rest)+1)
+		case end == at:
+			end = lineEnd(text, at)
 			rest, at = append(rest, text[at:end]...), end
 			continue
+		case bytes.HasPrefix(line, []byte(logStart)):
+			logs++
 		case failure.Match(line):
 			failures.add(line)
 		default:
@@ -64,6 +75,31 @@ func removeMessages(text []byte) (noted, error) {
 	return noted{text: rest, notes: notes}, nil
 }
 
+// endOfMessage returns where the message or log ends that begins at a line. The result is at if the line is data.
+func endOfMessage(text []byte, at, preamble int) int {
+	end := lineEnd(text, at)
+	line := text[at:min(end, at+maxMatched)]
+	upTo := func(last string) int {
+		if i := bytes.Index(text[at:], []byte(last)); i >= 0 {
+			return at + i + len(last)
+		}
+		return len(text)
+	}
+	switch {
+	case strings.IndexByte(" \n-{}#", line[0]) >= 0: // most lines
+		return at
+	case bytes.HasPrefix(line, []byte(logStart)):
+		return endOfLog(text, at)
+	case string(line) == "USER-SUPPLIED VALUES:\n": // of Helm
+		return upTo("\nHOOKS:\n")
+	case string(line) == "NOTES:\n":
+		return upTo("\n---\n")
+	case at >= preamble && !isMessage(line):
+		return at
+	}
+	return end + len(continuation.Find(text[end:]))
+}
+
 func isMessage(line []byte) bool { return message.Match(line) || failure.Match(line) }
 
 // endOfPreamble returns the length of the text above the first object. Any tool can write there, such as a plugin for
@@ -73,7 +109,7 @@ func endOfPreamble(text []byte) int {
 	for line := range bytes.Lines(text) {
 		start := line[:min(len(line), maxMatched)]
 		switch {
-		case firstData.Match(start):
+		case firstData.Match(start), string(start) == "USER-SUPPLIED VALUES:\n":
 			return at
 		case line[0] != '\n' && data.Match(start) && !isMessage(start):
 			return 0

@@ -73,6 +73,8 @@ func (d *decoder) objectOrList(p part, h header) content {
 	switch {
 	case !isList && (h.isNeeded() || h.meantKind() != ""):
 		return d.object(p, h)
+	case h.kind == daemonSetKind:
+		return content{notes: []string{fmt.Sprintf("skipped the DaemonSet %.100q of %.100q; only apps/v1 is planned", readIdentity(h).name, h.apiVersion)}}
 	case !isList:
 		return content{}
 	case !isArray(h.items) && !isNull(h.items) && stringOf(h.items) != "null": // Rancher quotes it

@@ -290,7 +290,7 @@ func TestSyntaxErrors(t *testing.T) {
 		{"after a message", "lines keep their numbers", "Warning: a: b\n" + nodeYAML + "  uid: .inf\n", `document 1: line 6: ".inf" is no value of JSON; put it in quotes`},
 		{"no kind", "a plan could need the object", "apiVersion: v1\nmetadata: {}\n", "document 1: has no kind; it may be cut off"},
 		{"kind of another type", "", `{"apiVersion":"v1","kind":7}`, "document 1: has no kind; it may be cut off"},
-		{"no apiVersion", "several groups can have the same kind", "kind: Pod\n", "document 1: has no apiVersion"},
+		{"no apiVersion", "several groups can have the same kind", "kind: Pod\n", "document 1: has no apiVersion, such as v1 or apps/v1"},
 		{"items is no list", "", "apiVersion: v1\nkind: List\nitems: {a: b}\n", "document 1: items is not a list"},
 		{"items in items is no list", "", `{"apiVersion":"v1","kind":"List","items":[{"apiVersion":"v1","kind":"PodList","items":7}]}`, "document 1: items[0].items is not a list"},
 		{"tab", "", "a:\n\t- b\n", "document 1: line 2: found character that cannot start any token; indent with spaces, not with tabs"},

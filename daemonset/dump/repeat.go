@@ -12,7 +12,7 @@ import (
 )
 
 var (
-	errNoOrder   = errors.New("it is unknown which one is newer")
+	errNoOrder   = errors.New("it is unknown which one is newer; keep only one")
 	errOtherUID  = errors.New("the UIDs differ; use the files of one cluster at one time")
 	errOtherSpec = errors.New("the spec changed between them; use the files of one time")
 )

@@ -15,7 +15,7 @@ func TestNewerCopy(t *testing.T) {
 	const (
 		v9, v10     = `"uid":"a","resourceVersion":"9"`, `"uid":"a","resourceVersion":"10"`
 		early, late = `"uid":"a","creationTimestamp":"2026-03-10T11:00:00Z"`, `"uid":"b","creationTimestamp":"2026-03-10T11:00:05Z"`
-		unknown     = "it is unknown which one is newer"
+		unknown     = "it is unknown which one is newer; keep only one"
 	)
 	tests := []struct{ name, object, loser, winner, wantErr string }{
 		{"versions are numbers", podJSON, v9, v10, ""},

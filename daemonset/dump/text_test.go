@@ -31,6 +31,9 @@ func TestSkippedTextIsNoted(t *testing.T) {
 		{"Helm", "Pulled: a:1\nDigest: sha256:0\n---\n" + all, `f: skipped messages: 2, such as "Pulled: a:1"`},
 		{"any tool above JSON", "To sign in, open a page\n\n" + nodeJSON + "\n" + all, `f: skipped messages: 1, such as "To sign in, open a page"`},
 		{"brackets", "[INFO] login\n" + all, `f: skipped messages: 1, such as "[INFO] login"`},
+		{"helm get all", "NAME: a\nUSER-SUPPLIED VALUES:\nkind: b\n\nHOOKS:\nMANIFEST:\n---\n" + all + "\nNOTES:\n1. a: b: c\n", `f: skipped messages: 4, such as "NAME: a"`},
+		{"verbose kubectl", "I0310 12:00 headers=<\n\ta: b\n > body=<\n\t{}\n >\n" + all, `f: skipped messages: 1, such as "I0310 12:00 headers=<"`},
+		{"other group", all + "apiVersion: a.io/v1\nkind: DaemonSet\nmetadata: {name: b}", `f: skipped the DaemonSet "b" of "a.io/v1"; only apps/v1 is planned`},
 		{"between dumps", all + "No resources found\n" + podYAML, `f: skipped messages: 1, such as "No resources found"`},
 		{"code block", "```yaml\n" + all + "```\n", "f: skipped messages: 2, such as \"```yaml\""},
 		{"error", all + "Error from server (Forbidden): no\n", `f: objects can be missing; skipped error messages: 1, such as "Error from server (Forbidden): no"`},
@@ -111,7 +114,7 @@ status: {containerStatuses: [{name: c, allocatedResources: {cpu: 3}}]}
 }
 
 func TestMistypedKinds(t *testing.T) {
-	for _, header := range []string{"apps/v1\nkind: Daemonset", "v1\nkind: DaemonSet", "app/v1\nkind: daemonsets"} {
+	for _, header := range []string{"apps/v1\nkind: Daemonset", "v1\nkind: DaemonSet", "apps/v1\nkind: DeamonSet", "app/v1\nkind: daemonsets"} {
 		c := &dump.Cluster{}
 		require.NoError(t, c.Read("f", strings.NewReader("apiVersion: "+header+"\nmetadata: {name: a}\n")))
 		require.Len(t, c.DaemonSets(), 1)
@@ -139,5 +142,20 @@ func TestNamedDirectoryOfManifests(t *testing.T) {
 		c, err := dump.Load(bundle + path)
 		require.NoError(t, err)
 		assert.Len(t, c.DaemonSets(), want, path)
+	}
+}
+
+func TestDirectoriesThatPeopleWrite(t *testing.T) {
+	for _, tt := range []struct{ name, give, want string }{
+		{"a.yaml", "kind: DaemonSet\nmetadata: {name: a}\n", "has no apiVersion, such as v1 or apps/v1"},
+		{"a.yaml", "apiVersion: apps/v1\nmetadata: {name: a}\n", "has no kind"},
+		{"kustomization.yaml", "resources: []\n", "pass the output of kubectl kustomize"},
+		{"Chart.yaml", "name: a\n", "pass the output of helm template"},
+		{"pods.yaml", "NAME   READY\na   1/1\n", "-A -o yaml"},
+	} {
+		dir := t.TempDir()
+		require.NoError(t, os.WriteFile(dir+"/"+tt.name, []byte(tt.give), 0o600))
+		_, err := dump.Load(dir)
+		require.ErrorContains(t, err, tt.want)
 	}
 }

@@ -20,6 +20,7 @@ const (
 var (
 	errLarge     = fmt.Errorf("is more than %d MiB of YAML, but not a list as kubectl prints it; convert it to JSON", maxWhole>>20)
 	errExpansion = fmt.Errorf("aliases expand to more than %d MiB; write the values out", maxExpansion>>20)
+	errManyItems = fmt.Errorf("has more than %d items; split the list", maxItems)
 	errNotOne    = errors.New("must contain exactly one value")
 )
 
@@ -29,7 +30,7 @@ func (d *decoder) yamlDocument(p part) content {
 	}
 	if list := splitList(p.text); len(list.items) > 0 {
 		// After an error the whole document may still be valid, because an item can contain an alias of another item.
-		if found := d.yamlList(p, list); found.err == nil || len(p.text) > maxWhole {
+		if found := d.yamlList(p, list); found.err == nil || len(p.text) > maxWhole || len(list.items) > maxItems {
 			return found
 		}
 	}
@@ -38,6 +39,9 @@ func (d *decoder) yamlDocument(p part) content {
 
 // yamlList decodes the items of a list one by one, because this takes much less memory than the whole list.
 func (d *decoder) yamlList(p part, list listParts) content {
+	if len(list.items) > maxItems {
+		return content{err: errManyItems}
+	}
 	frame, err := list.frameToJSON()
 	if err != nil {
 		return content{err: err}

@@ -83,7 +83,7 @@ func TestAliasOfAnotherItem(t *testing.T) {
 	s := &dump.Cluster{}
 	text := "apiVersion: v1\nkind: List\nitems:\n" + items(daemonSetYAML, "kind: Pod\n", podYAML) + "- apiVersion: v1\n  kind: Node\n  metadata: &a {name: node-a}\n- {apiVersion: v1, kind: Node, metadata: *a}\n"
 	require.NoError(t, s.Read("f", strings.NewReader(text)))
-	require.EqualError(t, s.Err(), "f: document 1: items[1]: has no apiVersion")
+	require.EqualError(t, s.Err(), "f: document 1: items[1]: has no apiVersion, such as v1 or apps/v1")
 	assert.Len(t, s.Nodes(), 1)
 }
 

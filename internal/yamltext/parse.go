@@ -93,6 +93,8 @@ func hint(line, cause string) string {
 		return "; " + RenderHint
 	case strings.HasPrefix(strings.TrimLeft(line, " "), "\t"):
 		return "; indent with spaces, not with tabs"
+	case strings.Contains(line, "\u00a0"):
+		return "; replace the no-break space with a space"
 	case strings.Contains(cause, "<document start>"):
 		return "; the value above ends before this line, so check the indentation of its first line"
 	case strings.Contains(cause, "expected key"), strings.Contains(cause, "'-' indicator"), strings.Contains(cause, "in this context"):

@@ -103,7 +103,7 @@ func (d *decoder) mapping(n *yaml.Node, to reflect.Value, path string) error {
 
 func keyPath(path, key string) string { return fmt.Sprintf("%s[%.60q]", path, key) }
 
-// fields reads a struct. As in encoding/json, the case of a name does not matter, and the word null leaves a field unset.
+// fields reads a struct. As in encoding/json, the case of a name does not matter, and null leaves a field unset.
 func (d *decoder) fields(entries []entry, to reflect.Value, parent string) error {
 	names := fieldNames(to.Type())
 	for _, e := range entries {
@@ -119,7 +119,7 @@ func (d *decoder) fields(entries []entry, to reflect.Value, parent string) error
 			return d.errorAt(e.line, parent, "%q already set in another spelling; keep one of them", names[i])
 		}
 		d.lines[path] = e.line
-		if isNull(e.value) && e.value.Value != "" {
+		if isNull(e.value) {
 			continue
 		}
 		if err := d.decode(e.value, field, path); err != nil {

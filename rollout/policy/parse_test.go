@@ -51,7 +51,7 @@ var mistakes = []struct{ give, want string }{
 	{" skipDownNodes: true\ncanary: {nodes: 1}\napproval: manual", "^line 2: .*indentation of its first line"},
 	{"{paused: true}\npartition: 3", "^line 2: "},
 	{"paused: true\nEOF\n", "^line 2: "},
-	{"paused: true\ncanary:\n", "^line 2: canary: has no value; .*{nodes: "},
+	{"waves:\n-\n", "^line 2: waves.0.: has no value; .*{zone: "},
 	{"canary:\n\tnodes: 1", "^line 2: .*tabs"},
 	{"canary:\n  nodes: 1\n  bakeTime: 1h", `^line 3: canary: unknown field "bakeTime"; it belongs at the top level`},
 	{"canary: {nodes:1}", "^line 1: canary: .*space after the colon"},
@@ -195,4 +195,11 @@ func TestLabelWithoutValueIsEmpty(t *testing.T) {
 	spec, err := policy.Parse([]byte("waves:\n- node-role.kubernetes.io/canary:"))
 	require.NoError(t, err)
 	require.Equal(t, []map[string]string{{"node-role.kubernetes.io/canary": ""}}, spec.Waves)
+}
+
+// TestFieldWithoutValueIsUnset: Helm writes such fields, and stored policies contain them.
+func TestFieldWithoutValueIsUnset(t *testing.T) {
+	spec, err := policy.Parse([]byte("waves:\ncanary:\npaused: true"))
+	require.NoError(t, err)
+	require.Equal(t, policy.Spec{Paused: true}, spec)
 }
