@@ -42,6 +42,8 @@ type Objects struct {
 	// OtherPods are the pods of other owners in all namespaces. Only plans with Options.Scheduling or
 	// Options.Surge read them, and only if Options.Occupancy is nil.
 	OtherPods []*corev1.Pod `json:"others,omitempty"`
+	// Events are optional, and plans never read them. The packages status and explain find causes in them.
+	Events []*corev1.Event `json:"events,omitempty"`
 	// StoredTemplate is spec.template of this generation of the DaemonSet, in the JSON of the API server. It shows the
 	// fields that the Go types lack; see UnknownTemplateFields. New revisions get its bytes, so that kube-controller-manager
 	// of the same cluster recognizes them. If it is nil, only the newest revision can show unknown fields.
