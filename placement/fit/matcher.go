@@ -59,6 +59,9 @@ type Options struct {
 	// NetworkUnavailable. Critical pods then also wait under pressure, and all best-effort pods under memory pressure.
 	// Existing pods stay.
 	NodeConditions bool
+
+	// CriticalResources also checks the resources of critical pods, as kube-scheduler does before it preempts other pods.
+	CriticalResources bool
 }
 
 // Matcher evaluates nodes for one pod template. It is safe for concurrent use. It keeps references
@@ -66,7 +69,7 @@ type Options struct {
 type Matcher struct {
 	options                 Options
 	placement               *placement.Matcher
-	requests                []amount // none for critical pods
+	requests                []amount // none if resources are not checked
 	critical                bool
 	stoppedByMemoryPressure bool // memory pressure prevents the pod
 	hostNetwork             bool
@@ -83,7 +86,7 @@ type Matcher struct {
 // the defaults of the API server, but nothing that admission adds, such as the overhead of a
 // RuntimeClass.
 //
-// It does not check the resources of critical pods. These have the priority class
+// It checks the resources of critical pods only with Options.CriticalResources. These have the priority class
 // system-node-critical or system-cluster-critical, or a priority as high as theirs.
 func NewMatcher(spec *corev1.PodSpec, options Options) *Matcher {
 	if spec == nil {
@@ -100,7 +103,7 @@ func NewMatcher(spec *corev1.PodSpec, options Options) *Matcher {
 		volumes:                 volumesByClaim(options.PersistentVolumes),
 		csiNodes:                map[string]*storagev1.CSINode{},
 	}
-	if !m.critical {
+	if !m.critical || options.CriticalResources {
 		m.requests = amountsOf(Requests(spec))
 	}
 	m.claimed = claimedVolumes(m.disks, m.volumes)

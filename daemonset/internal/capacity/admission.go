@@ -1,0 +1,147 @@
+package capacity
+
+import (
+	"cmp"
+	"encoding/json"
+	"maps"
+	"slices"
+	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/daemonplan/daemonplan/daemonset"
+)
+
+const (
+	criticalPriority = 2_000_000_000
+	// limitRanger is an annotation such as "LimitRanger plugin set: cpu, memory request for container a; cpu limit for container a".
+	limitRanger = "kubernetes.io/limit-ranger"
+)
+
+// admission contains the newest pods that show what admission adds.
+type admission struct {
+	ds             *appsv1.DaemonSet
+	priorities     map[string]*corev1.Pod // by priority class
+	runtimes       map[string]*corev1.Pod // by runtime class
+	limited        *corev1.Pod            // has the defaults of a LimitRange
+	own            *corev1.Pod
+	defaultClass   string
+	injected, init []corev1.Container // containers of own that its template lacks
+}
+
+func newAdmission(o daemonset.Objects) admission {
+	return admission{ds: o.DaemonSet, priorities: map[string]*corev1.Pod{}, runtimes: map[string]*corev1.Pod{}}
+}
+
+func (a *admission) learn(pod *corev1.Pod) {
+	if class := pod.Spec.PriorityClassName; class != "" && pod.Spec.Priority != nil {
+		a.priorities[class] = newer(a.priorities[class], pod)
+	}
+	if class := pod.Spec.RuntimeClassName; class != nil {
+		a.runtimes[*class] = newer(a.runtimes[*class], pod)
+	}
+	if pod.Namespace == a.ds.Namespace && strings.Contains(pod.Annotations[limitRanger], " request for ") {
+		a.limited = newer(a.limited, pod)
+	}
+}
+
+// compareOwn compares the newest pod of the DaemonSet with the template of its revision.
+func (a *admission) compareOwn(revisions []*appsv1.ControllerRevision) {
+	const hash = appsv1.ControllerRevisionHashLabelKey
+	at := slices.IndexFunc(revisions, func(r *appsv1.ControllerRevision) bool {
+		return r != nil && a.own != nil && metav1.IsControlledBy(r, a.ds) && r.Labels[hash] == a.own.Labels[hash]
+	})
+	var patch struct {
+		Spec struct {
+			Template struct {
+				Spec struct {
+					PriorityClassName          string
+					Containers, InitContainers []struct{ Name string }
+				}
+			}
+		}
+	}
+	template := &patch.Spec.Template.Spec
+	if at < 0 || json.Unmarshal(revisions[at].Data.Raw, &patch) != nil || len(template.Containers) == 0 {
+		return
+	}
+	if template.PriorityClassName == "" {
+		a.defaultClass = a.own.Spec.PriorityClassName
+	}
+	inTemplate := func(c corev1.Container) bool {
+		return slices.Contains(slices.Concat(template.Containers, template.InitContainers), struct{ Name string }{c.Name})
+	}
+	a.injected = slices.DeleteFunc(slices.Clone(a.own.Spec.Containers), inTemplate)
+	a.init = slices.DeleteFunc(slices.Clone(a.own.Spec.InitContainers), inTemplate)
+}
+
+// priority returns the priority of a pod or template. An unknown one is zero.
+func (a *admission) priority(spec *corev1.PodSpec) (value int32, known bool) {
+	switch class := spec.PriorityClassName; {
+	case spec.Priority != nil:
+		return *spec.Priority, true
+	case class == "system-node-critical":
+		return criticalPriority + 1000, true
+	case class == "system-cluster-critical":
+		return criticalPriority, true
+	case a.priorities[class] != nil:
+		return *a.priorities[class].Spec.Priority, true
+	default:
+		return 0, class == ""
+	}
+}
+
+// admit returns a copy of a template with what admission adds.
+func (a *admission) admit(template *corev1.PodSpec) *corev1.PodSpec {
+	spec := *template
+	spec.PriorityClassName = cmp.Or(spec.PriorityClassName, a.defaultClass)
+	if like := a.priorities[spec.PriorityClassName]; like != nil {
+		spec.PreemptionPolicy = cmp.Or(spec.PreemptionPolicy, like.Spec.PreemptionPolicy)
+	}
+	if class := spec.RuntimeClassName; class != nil && spec.Overhead == nil && a.runtimes[*class] != nil {
+		spec.Overhead = a.runtimes[*class].Spec.Overhead
+	}
+	defaults := defaultRequests(a.own)
+	maps.Copy(defaults, defaultRequests(a.limited))
+	spec.Containers = admitContainers(spec.Containers, a.injected, defaults)
+	spec.InitContainers = admitContainers(spec.InitContainers, a.init, defaults)
+	return &spec
+}
+
+func admitContainers(containers, injected []corev1.Container, defaults corev1.ResourceList) []corev1.Container {
+	containers = slices.Clone(containers)
+	for i := range containers {
+		resources, requests := &containers[i].Resources, maps.Clone(defaults)
+		maps.Copy(requests, resources.Limits) // the API server copies limits to requests before admission
+		maps.Copy(requests, resources.Requests)
+		resources.Requests = requests
+	}
+	for _, extra := range injected {
+		if !slices.ContainsFunc(containers, func(c corev1.Container) bool { return c.Name == extra.Name }) {
+			containers = append(containers, extra)
+		}
+	}
+	return containers
+}
+
+// defaultRequests returns the requests that a LimitRange has given to the containers of a pod, which can be nil.
+func defaultRequests(pod *corev1.Pod) corev1.ResourceList {
+	defaults := corev1.ResourceList{}
+	if pod == nil {
+		return defaults
+	}
+	containers := slices.Concat(pod.Spec.Containers, pod.Spec.InitContainers)
+	for part := range strings.SplitSeq(strings.TrimPrefix(pod.Annotations[limitRanger], "LimitRanger plugin set: "), "; ") {
+		names, target, _ := strings.Cut(part, " request for ")
+		at := slices.IndexFunc(containers, func(c corev1.Container) bool { return strings.HasSuffix(target, " "+c.Name) })
+		if at < 0 {
+			continue
+		}
+		for name := range strings.SplitSeq(names, ", ") {
+			defaults[corev1.ResourceName(name)] = containers[at].Resources.Requests[corev1.ResourceName(name)]
+		}
+	}
+	return defaults
+}

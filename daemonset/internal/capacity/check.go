@@ -1,0 +1,144 @@
+package capacity
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/daemonplan/daemonplan/placement"
+	"github.com/daemonplan/daemonplan/placement/fit"
+)
+
+// Verdict says what happens to a pod on a node.
+type Verdict int
+
+// The verdicts.
+const (
+	Fits     Verdict = iota
+	Unknown          // nothing prevents the pod, but the node does not show a resource that it needs
+	Preempts         // the pod fits when Answer.Victims are gone
+	NoRoom           // the pod stays pending
+	Rejected         // the kubelet fails the pod
+)
+
+// Answer is the result of a check.
+type Answer struct {
+	Verdict  Verdict
+	Findings []placement.Finding // what the node lacks before any preemption
+	Victims  []*corev1.Pod       // also for Rejected, because the scheduler preempts before the kubelet decides
+	After    time.Time           // when the terminating pods are gone whose room the pod needs; zero if it needs none
+}
+
+// Cause describes the findings, with the amounts that are missing.
+func (a Answer) Cause() string {
+	var parts []string
+	for _, f := range a.Findings {
+		text := f.Detail
+		if c := f.Contention; c != nil && f.Code == placement.InsufficientResources {
+			missing := c.Requested.DeepCopy()
+			missing.Sub(c.Free)
+			text = "insufficient " + c.Subject + ": " + c.Requested.String() + " requested, " + missing.String() + " missing"
+		}
+		parts = append(parts, text)
+	}
+	return strings.Join(parts, "; ")
+}
+
+// Pod checks nodes for one spec.
+type Pod struct {
+	cluster *Cluster
+	spec    *corev1.PodSpec
+	matcher *fit.Matcher
+}
+
+// ForTemplate is ForPod for a pod that does not exist yet. It adds what admission has added to the pods of the snapshot.
+func (c *Cluster) ForTemplate(spec *corev1.PodSpec) *Pod {
+	if class := spec.RuntimeClassName; class != nil && spec.Overhead == nil && c.admission.runtimes[*class] == nil {
+		c.notes["No pod in the input shows the overhead of the runtime class "+*class+". It is assumed to have none."] = true
+	}
+	return c.ForPod(c.admission.admit(spec))
+}
+
+// ForPod returns a Pod for a spec that has passed admission. With a node name, only the kubelet decides.
+func (c *Cluster) ForPod(spec *corev1.PodSpec) *Pod {
+	c.noteOtherPods()
+	hasPodAffinity := spec.Affinity != nil && (spec.Affinity.PodAffinity != nil || spec.Affinity.PodAntiAffinity != nil)
+	hasClaim := slices.ContainsFunc(spec.Volumes, func(v corev1.Volume) bool { return v.PersistentVolumeClaim != nil || v.Ephemeral != nil })
+	if hasPodAffinity || hasClaim || len(spec.TopologySpreadConstraints)+len(spec.ResourceClaims)+len(spec.SchedulingGates) > 0 {
+		c.notes["Pod affinity, topology spread, scheduling gates and claims of volumes or devices are not checked."] = true
+	}
+	anywhere := *spec
+	anywhere.NodeName, anywhere.NodeSelector, anywhere.Affinity, anywhere.Volumes = "", nil, nil, nil
+	return &Pod{cluster: c, spec: spec, matcher: fit.NewMatcher(&anywhere, fit.Options{CriticalResources: true})}
+}
+
+// Spec returns the spec after admission. The caller must not modify it.
+func (p *Pod) Spec() *corev1.PodSpec { return p.spec }
+
+// Check returns what happens to the pod on an eligible node. The pods in beside are those of the DaemonSet that stay there,
+// such as the old pod during a surge.
+func (p *Pod) Check(node *corev1.Node, beside ...*corev1.Pod) Answer {
+	priority, _ := p.cluster.admission.priority(p.spec)
+	pods := slices.DeleteFunc(slices.Concat(p.cluster.others[node.Name], beside), func(other *corev1.Pod) bool {
+		// The scheduler keeps room for a nominated pod, unless its priority is lower.
+		return other.Spec.NodeName == "" && (p.spec.NodeName != "" || other.Status.NominatedNodeName == "" || p.priorityOf(other) < priority)
+	})
+	used := fit.NewOccupancy(pods...)
+	lacks, pressure := p.evaluate(node, used)
+	var a Answer
+	if len(lacks) > 0 {
+		after := p.cluster.removeTerminating(node, used)
+		if lacks, _ = p.evaluate(node, used); len(lacks) > 0 {
+			a = p.preempt(node, used, pods, lacks)
+		}
+		a.After = after
+	}
+	switch {
+	case a.Verdict == NoRoom && p.spec.NodeName != "":
+		a.Verdict = Rejected
+	case a.Verdict != NoRoom && len(pressure) > 0:
+		a.Verdict, a.Findings = Rejected, pressure
+	case a.Verdict == Fits && p.cluster.unknownNodes[node.Name]:
+		a.Verdict = Unknown
+	}
+	return a
+}
+
+// removeTerminating removes the pods that will be gone, and returns when. A pod that is over a minute late stays.
+func (c *Cluster) removeTerminating(node *corev1.Node, used *fit.Occupancy) (gone time.Time) {
+	for _, pod := range c.others[node.Name] {
+		if at := pod.DeletionTimestamp; at != nil && c.now.Sub(at.Time) < time.Minute && used.Remove(pod) && at.After(gone) {
+			gone = at.Time
+		}
+	}
+	return gone
+}
+
+// evaluate returns the findings about room, and those about node pressure.
+func (p *Pod) evaluate(node *corev1.Node, used *fit.Occupancy) (lacks, pressure []placement.Finding) {
+	for _, f := range p.matcher.Evaluate(node, used).Findings {
+		switch {
+		case f.Code == placement.NodeDiskPressure || f.Code == placement.NodePIDPressure || f.Code == placement.NodeMemoryPressure:
+			pressure = append(pressure, f)
+		case f.Contention == nil:
+		case f.Code == placement.InsufficientResources && !shows(node, corev1.ResourceName(f.Contention.Subject)):
+			p.cluster.unknownNodes[node.Name] = true
+		default:
+			lacks = append(lacks, f)
+		}
+	}
+	return lacks, pressure
+}
+
+// shows reports whether the amount of a resource is known. A node that lists resources has no other devices or huge pages.
+func shows(node *corev1.Node, name corev1.ResourceName) bool {
+	list := node.Status.Allocatable
+	if list == nil {
+		list = node.Status.Capacity
+	}
+	_, listed := list[name]
+	optional := strings.Contains(string(name), "/") || strings.HasPrefix(string(name), corev1.ResourceHugePagesPrefix)
+	return listed || optional && len(list) > 0
+}
