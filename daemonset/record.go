@@ -221,3 +221,14 @@ func (p Plan) WithoutUpdate() Plan {
 func startsUpdate(reason Reason) bool {
 	return slices.Contains([]Reason{Outdated, OutdatedUnavailable, ReplacedInPlace, LeftIneligibleNode, SurgeStarted, NewlyEligible}, reason)
 }
+
+// startingCreates returns the nodes on which a create starts the update.
+func (p Plan) startingCreates() []string {
+	var nodes []string
+	for _, c := range p.Creates {
+		if startsUpdate(c.Reason) {
+			nodes = append(nodes, c.Node)
+		}
+	}
+	return nodes
+}

@@ -32,7 +32,7 @@ func (c *cluster) nodesMessage(r *Rollout) string {
 	switch rules := &c.attempt.Rules; {
 	case r.Phase == rollout.Complete:
 	case len(r.NeedHelp) > 0:
-		text := "These nodes are down, or their pod fails or has crashed recently: " + someNames(r.NeedHelp) + ". "
+		text := "These nodes are down, or their pod is missing, fails or has crashed recently: " + someNames(r.NeedHelp) + ". "
 		if c.keepsStable() { // a deleted pod can return with the stable template
 			return text + "Repair them. "
 		}

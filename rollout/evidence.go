@@ -11,6 +11,7 @@ import (
 type evidence struct {
 	nodes             [numFacts]int
 	leftOut, needHelp names
+	withoutPod        names
 	bakedAt           time.Time // when the last baking member is complete; Totals.Remove does not change it
 }
 
@@ -20,6 +21,9 @@ func (e *evidence) count(p *policyResult, by int) {
 	}
 	if p.facts.has(isLeftOut) {
 		e.leftOut.count(p, by)
+	}
+	if p.facts.has(isWithoutPod) {
+		e.withoutPod.count(p, by)
 	}
 	if p.facts.has(needsHelp) {
 		e.needHelp.count(p, by)

@@ -17,6 +17,7 @@ const (
 	isDisrupted              // the node is reached and not complete
 	isBroken                 // see nodeState.broken
 	isFailing                // see nodeState.failing
+	isWithoutPod             // see nodeState.isWithoutPod
 	needsHelp                // the update waits for the node, which fails, is down, has a broken updated pod or gets no pod
 
 	// Facts about the record.
@@ -83,6 +84,7 @@ func (s *nodeState) isCounted() bool {
 func (s *nodeState) addFailureFacts(f *facts) {
 	r := &s.attempt.Record
 	failed := inSet(r.Failed, s.digest)
+	f.set(isWithoutPod, s.isWithoutPod())
 	f.set(isBroken, s.broken)
 	f.set(isFailing, s.failing)
 	f.set(needsHelp, failed || s.keepsFailingPod() || f.has(isIncomplete) && (s.outage != nil || !s.Eligible))

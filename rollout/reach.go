@@ -26,7 +26,7 @@ type nodeState struct {
 	reached bool      // the attempt can be the cause of a problem on the node
 	broken  bool      // the outdated pod is broken
 	stuck   bool      // the updated pod is broken, whatever the cause
-	failing bool      // the node is reached, and its updated pod is broken or crashes
+	failing bool      // the node is reached, and its updated pod is broken, crashes or does not appear
 	skipped Reason    // why the rules leave out the node; empty if they do not
 	recheck time.Time // when broken or failing changes by itself; zero means never
 }
@@ -46,7 +46,7 @@ func (in *Input) stateOf(n *Node, terms *Terms) nodeState {
 	s.turn = s.hasTurn()
 	s.reached = !terms.Exempt && s.isReached()
 	s.broken, s.stuck = s.isBroken(s.outdated), s.isBroken(s.updated)
-	s.failing = s.reached && (terms.Failed || s.stuck || s.crashes())
+	s.failing = s.reached && (terms.Failed || s.stuck || s.crashes()) || s.isPodOverdue()
 	s.skipped = s.skipReason()
 	return s
 }

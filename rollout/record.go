@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"hash/fnv"
+	"maps"
 	"slices"
 	"time"
 )
@@ -31,6 +32,9 @@ type Record struct {
 	Chosen []Digest `json:"chosen,omitempty"` // the members of stages without a selector, including removed nodes
 	Failed []Digest `json:"failed,omitempty"` // the failed nodes, while they reach Rules.MaxFailed
 	Early  []Digest `json:"early,omitempty"`  // nodes whose broken pod was deleted before their turn, until they have a pod
+
+	Awaited     map[string]time.Time `json:"awaited,omitempty"`    // since when some nodes have waited for a create; see Totals.Await
+	LastAwaited time.Time            `json:"lastAwaited,omitzero"` // when Awaited last got a node
 
 	StaleApproval bool `json:"staleApproval,omitempty"` // the plain hash was already approved when the revision returned
 	KeepStable    bool `json:"keepStable,omitempty"`    // Rules.KeepStable, which must also apply while the policy is invalid
@@ -82,7 +86,8 @@ func (r *Record) Equal(o *Record) bool {
 
 func (r *Record) sameProgress(o *Record) bool {
 	return r.Stages == o.Stages && r.Passed == o.Passed && r.Opened.Equal(o.Opened) &&
-		slices.Equal(r.Chosen, o.Chosen) && slices.Equal(r.Failed, o.Failed) && slices.Equal(r.Early, o.Early)
+		slices.Equal(r.Chosen, o.Chosen) && slices.Equal(r.Failed, o.Failed) && slices.Equal(r.Early, o.Early) &&
+		maps.EqualFunc(r.Awaited, o.Awaited, time.Time.Equal) && r.LastAwaited.Equal(o.LastAwaited)
 }
 
 // Digest stands for a text, such as the name of a node. Names could exceed the size limit of annotations. A digest has 48 bits,

@@ -63,7 +63,10 @@ func Combine(controller, steering daemonset.Plan) daemonset.Plan {
 	}
 	for i := range plan.Nodes {
 		n := &plan.Nodes[i]
-		report, _ := steering.Node(n.Name)
+		report, ok := steering.Node(n.Name)
+		if !ok { // the plan of a Planner has no reports
+			continue
+		}
 		if n.Exempt = report.Exempt; n.Reason == daemonset.UpdateOnDelete {
 			n.Reason, n.Until = report.Reason, report.Until
 		}

@@ -42,6 +42,15 @@ func damageScenarios() []policyScenario {
 			s.assertConditions("Reconciling=False Stalled=True RolledOut=False")
 			s.waitForEvent(string(steer.TooManyFailed))
 		}},
+		{"replacement-refused", 3, func(s policyFixture) {
+			s.install("maxFailed: {pods: 1, deadline: 5s}")
+			s.change(func(ds *appsv1.DaemonSet) { ds.Spec.Template.Spec.PriorityClassName = "missing" })
+			s.waitForMessage(steer.TooManyFailed, s.node(0))
+			s.waitForVersions("v1:2")
+			s.rollout("undo")
+			s.waitForVersions("v1:3")
+			s.waitForPhase(steer.Complete)
+		}},
 		{"canaries-lost", 6, func(s policyFixture) {
 			s.install("canary: {nodes: 1}")
 			p := s.changeAndPredict(neverReady(badImage), simulate.Model{StuckRate: 1, RemoveAfter: 10 * time.Minute})

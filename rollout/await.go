@@ -1,0 +1,61 @@
+package rollout
+
+import (
+	"slices"
+	"time"
+)
+
+// maxAwaited limits Record.Awaited, because it contains whole names.
+const maxAwaited = 200
+
+// Await returns the record with the nodes that wait for the creation of an updated pod. A missing pod has no time of its own, so
+// Rules.MaxFailed needs this one. Callers pass the nodes for which their plan starts the update with a create.
+//
+// Almost all pods appear at once. To save writes, an empty list gets new nodes at most once in a deadline.
+func (t *Totals) Await(in *Input, r Record, starting []string) Record {
+	limit, before := in.Attempt.Rules.MaxFailed, r.Awaited
+	r.Awaited = nil
+	if limit == nil || in.Attempt.IsWayBack() || len(t.withoutPod.set)+len(starting) == 0 {
+		return r
+	}
+	r.Awaited = map[string]time.Time{}
+	for name, since := range before {
+		if t.withoutPod.set[name] || slices.Contains(starting, name) {
+			r.Awaited[name] = since
+		}
+	}
+	if len(r.Awaited) > 0 || !in.Now.Before(r.LastAwaited.Add(limit.Deadline)) {
+		r.await(slices.Concat(t.withoutPod.sorted(), starting), min(limit.Pods, maxAwaited), in.Now.UTC().Truncate(time.Second))
+	}
+	return r
+}
+
+// await adds nodes to Awaited until it has the given size.
+func (r *Record) await(nodes []string, size int, now time.Time) {
+	for _, name := range nodes {
+		if _, ok := r.Awaited[name]; !ok && len(r.Awaited) < size {
+			r.Awaited[name], r.LastAwaited = now, now
+		}
+	}
+}
+
+// expectsPod reports whether Rules.MaxFailed applies to the node, which could get an updated pod and has none.
+func (s *nodeState) expectsPod() bool {
+	return s.attempt.Rules.MaxFailed != nil && s.updated == nil && s.works() && s.Eligible && !s.ShuttingDown &&
+		s.Role != OnlyStable && !s.terms.Exempt && !s.attempt.IsWayBack()
+}
+
+// isWithoutPod reports whether the node has no pod at all, and should get an updated one.
+func (s *nodeState) isWithoutPod() bool {
+	return len(s.Pods) == 0 && s.expectsPod() && (!s.Missing || s.turn && s.Role == Unchanged)
+}
+
+// isPodOverdue reports whether the node has waited for the creation of its pod for a deadline.
+func (s *nodeState) isPodOverdue() bool {
+	r, deadline := &s.attempt.Record, s.attempt.Rules.deadline()
+	since, ok := r.Awaited[s.Name]
+	if !ok && s.isWithoutPod() {
+		s.hasCome(r.LastAwaited.Add(deadline)) // then Await can add the node
+	}
+	return ok && s.expectsPod() && s.hasCome(since.Add(deadline))
+}
