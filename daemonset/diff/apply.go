@@ -1,7 +1,6 @@
 package diff
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -10,18 +9,17 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
-
-	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 )
 
 // restartedAt is the template annotation of kubectl rollout restart. Applying a manifest does not remove it.
 const restartedAt = "kubectl.kubernetes.io/restartedAt"
 
-// Apply returns the DaemonSet that an API server of Kubernetes v1.37.2 stores after kubectl apply. It adds the defaults
+// Apply returns the DaemonSet that an API server of Kubernetes v1.37.2 stores for a new spec. It adds the defaults
 // of the API, and ignores the status and other fields that the server sets. If the spec changes, the generation grows by
 // one. If stored is nil, the DaemonSet does not exist, and the result has generation 1 and no UID.
 //
-// The spec is that of the manifest. Stored labels and annotations stay if the last applied manifest did not contain them.
+// The spec is that of the manifest, which suits a changed copy of the stored DaemonSet. For a file that a user wrote, use [Merge].
+// Stored labels and annotations stay if the last applied manifest did not contain them.
 // If the last applied manifest is unknown, the pod template keeps only the annotation of kubectl rollout restart.
 //
 // Apply returns an error if the manifest is nil, or if the name or the selector differ, because the server rejects such
@@ -40,32 +38,36 @@ func Apply(stored, manifest *appsv1.DaemonSet) (*appsv1.DaemonSet, error) {
 	if err := checkIdentity(stored, applied); err != nil {
 		return nil, err
 	}
-	stored = stored.DeepCopy()
 	mergeMetadata(applied, stored)
+	return update(stored, applied), nil
+}
+
+// update returns what the server stores when it receives the labels, annotations and spec of sent.
+func update(stored, sent *appsv1.DaemonSet) *appsv1.DaemonSet {
+	applied := stored.DeepCopy()
+	applied.TypeMeta, applied.Labels, applied.Annotations, applied.Spec = sent.TypeMeta, sent.Labels, sent.Annotations, sent.Spec
+	setDefaults(applied)
+	if generation, ok := stored.Annotations[appsv1.DeprecatedTemplateGeneration]; ok {
+		applied.Annotations = merge(applied.Annotations, map[string]string{appsv1.DeprecatedTemplateGeneration: generation}, notIn(nil))
+	}
 	before := stored.DeepCopy()
 	setDefaults(before)
 	if !equality.Semantic.DeepEqual(before.Spec.Template, applied.Spec.Template) {
 		raiseTemplateGeneration(applied, stored)
 	}
 	if equality.Semantic.DeepEqual(before.Spec, applied.Spec) {
-		applied.Spec = stored.Spec
-		return applied, nil
+		applied.Spec = *stored.Spec.DeepCopy()
+		return applied
 	}
 	applied.Generation++
-	return applied, nil
+	return applied
 }
 
 // mergeMetadata adds the stored metadata that the manifest does not remove.
 func mergeMetadata(applied, stored *appsv1.DaemonSet) {
 	last, known := lastApplied(stored)
-	labels := merge(stored.Labels, applied.Labels, notIn(last.Labels))
-	annotations := merge(stored.Annotations, applied.Annotations, notIn(last.Annotations))
-	if generation, ok := stored.Annotations[appsv1.DeprecatedTemplateGeneration]; ok {
-		annotations = merge(annotations, map[string]string{appsv1.DeprecatedTemplateGeneration: generation}, notIn(nil))
-	}
-	applied.ObjectMeta = stored.ObjectMeta
-	applied.Labels, applied.Annotations = labels, annotations
-	applied.Status = stored.Status
+	applied.Labels = merge(stored.Labels, applied.Labels, notIn(last.Labels))
+	applied.Annotations = merge(stored.Annotations, applied.Annotations, notIn(last.Annotations))
 
 	template, old := &applied.Spec.Template, &stored.Spec.Template
 	if !known {
@@ -88,10 +90,10 @@ func checkIdentity(stored, manifest *appsv1.DaemonSet) error {
 }
 
 // lastApplied returns the manifest that kubectl apply stored in an annotation. It returns false if there is no valid one.
-func lastApplied(stored *appsv1.DaemonSet) (last appsv1.DaemonSet, ok bool) {
-	text := []byte(stored.Annotations[corev1.LastAppliedConfigAnnotation])
-	if plain.CheckQuantities(text, &appsv1.DaemonSet{}) != nil || json.Unmarshal(text, &last) != nil {
-		return appsv1.DaemonSet{}, false
+func lastApplied(stored *appsv1.DaemonSet) (*appsv1.DaemonSet, bool) {
+	last, err := decode([]byte(stored.Annotations[corev1.LastAppliedConfigAnnotation]))
+	if err != nil {
+		return &appsv1.DaemonSet{}, false
 	}
 	return last, true
 }

@@ -10,11 +10,12 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/explain"
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
+	"github.com/daemonplan/daemonplan/daemonset/steer"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
 // Snapshots plans both snapshots and compares the plans. If a snapshot has no DaemonSet, the DaemonSet does not exist
-// at that time. The error is that of [daemonset.Compute].
+// at that time. The plans are those of [steer.Preview]. The error is that of [daemonset.Compute].
 func Snapshots(before, after daemonset.Snapshot, o daemonset.Options) (Report, error) {
 	var c comparison
 	var err error
@@ -43,23 +44,24 @@ func Snapshots(before, after daemonset.Snapshot, o daemonset.Options) (Report, e
 // side is one of the two snapshots, with its plan.
 type side struct {
 	inspect.Index
-	ds   *appsv1.DaemonSet // nil if the DaemonSet does not exist; the plan is then empty
-	plan daemonset.Plan
+	ds      *appsv1.DaemonSet // nil if the DaemonSet does not exist; the plan is then empty
+	plan    daemonset.Plan
+	steered bool
 }
 
 func newSide(s daemonset.Snapshot, o daemonset.Options) (side, error) {
 	if s.Objects.DaemonSet == nil {
 		return side{}, nil
 	}
-	plan, err := daemonset.Compute(s, o)
-	return side{Index: inspect.NewIndex(s, plan), ds: s.Objects.DaemonSet, plan: plan}, err
+	plan, err := steer.Preview(s, o)
+	return side{Index: inspect.NewIndex(s, plan), ds: s.Objects.DaemonSet, plan: plan, steered: o.Steer || steer.IsRequested(s.Objects.DaemonSet)}, err
 }
 
 func (s *side) strategy() Strategy {
 	if s.ds == nil {
 		return Strategy{}
 	}
-	strategy := Strategy{Type: string(s.ds.Spec.UpdateStrategy.Type), MinReadySeconds: s.ds.Spec.MinReadySeconds}
+	strategy := Strategy{Type: string(s.ds.Spec.UpdateStrategy.Type), MinReadySeconds: s.ds.Spec.MinReadySeconds, Steered: s.steered}
 	if strategy.Type == "" {
 		strategy.Type = string(appsv1.RollingUpdateDaemonSetStrategyType)
 	}
@@ -68,15 +70,19 @@ func (s *side) strategy() Strategy {
 			strategy.Desired++
 		}
 	}
-	budget, err := rollout.BudgetFor(s.ds.Spec.UpdateStrategy, strategy.Desired)
-	if err == nil { // Compute returns the same error
+	limits := s.ds.Spec.UpdateStrategy
+	if s.steered {
+		limits = rollout.WithoutSurge(limits)
+	}
+	budget, err := rollout.BudgetFor(limits, strategy.Desired)
+	if err == nil { // the plan reports the same error
 		strategy.MaxUnavailable, strategy.MaxSurge = budget.MaxUnavailable, budget.MaxSurge
 	}
 	return strategy
 }
 
 func (s *side) onDelete() bool {
-	return s.ds != nil && s.ds.Spec.UpdateStrategy.Type == appsv1.OnDeleteDaemonSetStrategyType
+	return s.ds != nil && !s.steered && s.ds.Spec.UpdateStrategy.Type == appsv1.OnDeleteDaemonSetStrategyType
 }
 
 // replaces reports whether the rolling update replaces a pod.

@@ -2,5 +2,6 @@
 // lose or replace a pod, and when.
 //
 // [Snapshots] compares the plans for two snapshots. These can be snapshots of a cluster at two times, or contain
-// different specs. [Apply] returns the DaemonSet for the second snapshot from a manifest that a user wrote.
+// different specs. [Merge] returns the DaemonSet for the second snapshot from a manifest that a user wrote, and [Apply]
+// from a changed copy.
 package diff

@@ -53,9 +53,25 @@ func compareValues(path string, before, after any, list *[]Field) {
 	}
 	keys := append(slices.Sorted(maps.Keys(a)), slices.Sorted(maps.Keys(b))...)
 	slices.SortFunc(keys, func(x, y string) int { return cmp.Or(cmp.Compare(number(x), number(y)), cmp.Compare(x, y)) })
+	found := len(*list)
 	for _, key := range slices.Compact(keys) {
 		compareValues(path+fmt.Sprintf(aFormat, key), a[key], b[key], list)
 	}
+	if from, to := order(before), order(after); len(*list) == found && !slices.Equal(from, to) {
+		*list = append(*list, Field{Path: path + "[*].name", Before: jsonText(from), After: jsonText(to)})
+	}
+}
+
+// order returns the names of the elements of a list. Another order alone makes another template.
+func order(value any) []string {
+	var names []string
+	elements, _ := value.([]any)
+	for _, element := range elements {
+		fields, _ := element.(map[string]any)
+		name, _ := fields["name"].(string)
+		names = append(names, name)
+	}
+	return names
 }
 
 // members returns the members of an object or list, and the format of their keys in a path. The keys of a list are the

@@ -52,6 +52,7 @@ type Strategy struct {
 	MaxUnavailable  int    `json:"maxUnavailable"`
 	MaxSurge        int    `json:"maxSurge"`
 	MinReadySeconds int32  `json:"minReadySeconds,omitempty"`
+	Steered         bool   `json:"steered,omitempty"` // a program deletes the outdated pods; see package steer
 }
 
 // Node is a node on which the change has an effect.

@@ -76,6 +76,9 @@ func (s Strategy) text() string {
 	case s.MaxUnavailable > 0:
 		text += fmt.Sprintf(", maxUnavailable %d", s.MaxUnavailable)
 	}
+	if s.Steered {
+		text += ", steered"
+	}
 	if s.MinReadySeconds > 0 {
 		text += fmt.Sprintf(", minReadySeconds %d", s.MinReadySeconds)
 	}

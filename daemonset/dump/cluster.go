@@ -36,6 +36,7 @@ type DaemonSet struct {
 	Name      string            // empty if it is missing in the dump
 	Objects   daemonset.Objects // empty if the DaemonSet is invalid
 	Err       error             // the invalid objects that prevent a plan; nil if there are none
+	Manifest  []byte            // the JSON as written, for diff.Merge; see [Cluster.Manifests]
 
 	history history
 }

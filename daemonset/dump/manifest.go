@@ -3,11 +3,14 @@ package dump
 import (
 	"bytes"
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	kjson "k8s.io/apimachinery/pkg/util/json"
 
 	"github.com/daemonplan/daemonplan/daemonset"
 )
@@ -21,7 +24,7 @@ func (c *Cluster) IsManifest() bool {
 }
 
 // Manifests returns the DaemonSets as manifests for the live cluster, and ignores all other kinds. Of their Objects, only
-// DaemonSet is set; pass it to diff.Apply.
+// DaemonSet is set. If [Cluster.IsManifest] is true, they also have Manifest; pass that to diff.Merge.
 //
 // A manifest without a namespace gets the given one. If that is empty, it gets the namespace of the only live DaemonSet
 // with its name, and a note says so. DaemonSet.Err reports several such DaemonSets, and a patch. It also reports unknown
@@ -38,6 +41,7 @@ func (c *Cluster) Manifests(live *Cluster, namespace string) (manifests []Daemon
 		if m.Err == nil {
 			m.Objects = daemonset.Objects{DaemonSet: written.Objects.DaemonSet.DeepCopy()}
 			m.Objects.DaemonSet.Namespace = m.Namespace
+			m.Manifest = c.manifestText(e, m.Namespace)
 			m.Err = c.checkManifest(m.Objects.DaemonSet, e, live.entryOf(m))
 		}
 		if stored := live.entryOf(m); stored != nil && bytes.Contains(stored.text, []byte(redacted)) {
@@ -51,6 +55,22 @@ func (c *Cluster) Manifests(live *Cluster, namespace string) (manifests []Daemon
 		manifests = append(manifests, m)
 	}
 	return manifests, notes
+}
+
+// manifestText returns the JSON of a manifest with its namespace and the marks for unknown fields. It returns nil for a dump.
+func (c *Cluster) manifestText(e *entry, namespace string) []byte {
+	if !c.IsManifest() {
+		return nil
+	}
+	text := e.text
+	if kjson.Unmarshal(text, &appsv1.DaemonSet{}) != nil { // the reader has made the same repair
+		text = quotedNull.ReplaceAll(text, []byte("${1}null"))
+	}
+	var manifest unstructured.Unstructured
+	_ = kjson.Unmarshal(markUnknown(text), &manifest.Object) // the reader has decoded it
+	manifest.SetNamespace(namespace)
+	text, _ = json.Marshal(manifest.Object)
+	return text
 }
 
 // findNamespace sets the namespace or the error of a manifest, and returns notes.

@@ -111,6 +111,9 @@ func markUnknown(text []byte) []byte {
 	if len(found) == 0 {
 		return text
 	}
+	if metadata, _ := template["metadata"].(map[string]any); metadata["annotations"] == nil {
+		delete(metadata, "annotations") // charts often write a null, which cannot take marks
+	}
 	for _, u := range found {
 		value, _ := json.Marshal(u.parent[u.name]) // it was decoded from JSON
 		delete(u.parent, u.name)

@@ -25,6 +25,7 @@ func TestOrdinaryFiles(t *testing.T) {
 		quoted := `"` + strings.ReplaceAll(textOf(t, file), "\n", `\n`) + `"`
 		return strings.Replace(textOf(t, "healthy.yaml"), "    annotations:\n", "    annotations:\n      daemonplan.dev/rollout-policy: "+quoted+"\n", 1)
 	}
+	notApplied := strings.Replace(textOf(t, "live-set-env.yaml"), "last-applied-configuration", "other", 1)
 	for _, tt := range []struct {
 		give     string
 		clean    string // a command line with the same output and exit status; empty for none
@@ -78,6 +79,13 @@ func TestOrdinaryFiles(t *testing.T) {
 		{give: status + "log-line-above.yaml", clean: healthy, out: complete, err: "skipped.*E0310"},
 		{give: status + "healthy.yaml.gz", clean: healthy, out: complete},
 		{give: diff + "with-helm-oci-header.yaml", clean: diff + "with-image.yaml", out: "template: changed", err: "skipped.*Pulled:"},
+		{give: "diff -f live-host-port.yaml -with with-host-network.yaml", clean: diff + "with-same.yaml", out: "template: unchanged"},
+		{give: "diff -f live-set-env.yaml -with with-same.yaml", clean: diff + "with-same.yaml", out: "template: unchanged"},
+		{give: "simulate -f live-set-env.yaml -with with-same.yaml", clean: "simulate -f live-set-env.yaml", out: "Complete"},
+		{give: "simulate -f live-set-env.yaml -with with-image.yaml", clean: "simulate -f live-set-env.yaml -image agent=agent:v2", out: "Complete"},
+		{give: "diff -f - -with with-same.yaml", stdin: notApplied, out: `(?s)replaced on 3 nodes.*assumed: .*\[agent\].env\n`},
+		{give: "diff -o json -f - -with with-same.yaml", stdin: notApplied, out: `"assumedRemoved":\["spec.template.spec.containers\[agent\].env"`},
+		{give: "simulate -f - -with with-same.yaml", stdin: notApplied, out: "Complete", err: "demo/agent: assumed: "},
 		{give: diff + "with-patch.yaml", status: 1, out: "selector.*missing.*whole manifest"},
 		{give: diff + "-", stdin: textOf(t, "with-image.yaml"), clean: diff + "with-image.yaml", out: "pods are replaced on 3 nodes"},
 		{give: "simulate -f healthy.yaml -with with-no-namespace.yaml", clean: update, out: "3 of 3 nodes complete", err: "using demo/agent"},

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/diff"
@@ -60,7 +61,8 @@ func (r *run) compareAll(before, after *dump.Cluster, with string, maxNames int)
 type comparison struct {
 	name          string
 	before, after daemonset.Objects
-	err           error // why the DaemonSet cannot be compared
+	assumed       []string // see diff.Merged
+	err           error    // why the DaemonSet cannot be compared
 }
 
 // compareWithManifests applies each manifest to the DaemonSet of the same name in the dump.
@@ -72,12 +74,12 @@ func compareWithManifests(snapshot *dump.Cluster, manifests []dump.DaemonSet) []
 		if c.err != nil {
 			return c
 		}
-		changed, err := diff.Apply(before.Objects.DaemonSet, manifest.Objects.DaemonSet)
+		merged, err := diff.Merge(before.Objects.DaemonSet, manifest.Manifest)
 		if err != nil {
 			c.err = err
 			return c
 		}
-		c.after = snapshot.ObjectsOf(changed)
+		c.after, c.assumed = snapshot.ObjectsOf(merged.DaemonSet), merged.Assumed
 		if before.Name != "" {
 			c.after.Revisions = before.Objects.Revisions
 		}
@@ -110,6 +112,7 @@ type diffJSON struct {
 	DaemonSet string       `json:"daemonSet"`
 	Counts    []diff.Count `json:"counts"`
 	Report    *diff.Report `json:"report,omitempty"`
+	Assumed   []string     `json:"assumedRemoved,omitempty"`
 	Error     string       `json:"error,omitempty"`
 }
 
@@ -132,8 +135,17 @@ func (r *run) compare(c comparison, maxNames int) {
 	case err != nil:
 		r.printText(c.name, "error: "+shorten(err)+"\n")
 	case r.output == jsonOutput:
-		r.printJSON(diffJSON{DaemonSet: c.name, Counts: append([]diff.Count{}, report.Counts()...), Report: &report})
+		r.printJSON(diffJSON{DaemonSet: c.name, Counts: append([]diff.Count{}, report.Counts()...), Report: &report, Assumed: c.assumed})
 	default:
-		r.printText(c.name, diff.Describe(report, maxNames))
+		r.printText(c.name, diff.Describe(report, maxNames)+describeAssumed(c.assumed))
 	}
+}
+
+// describeAssumed returns lines about the fields of diff.Merged.Assumed, or nothing if there are none.
+func describeAssumed(paths []string) string {
+	if len(paths) == 0 {
+		return ""
+	}
+	return "assumed: the last applied manifest is unknown; these fields are removed, as by Helm or server-side apply\n  " +
+		strings.Join(each(paths, oneLine), "\n  ") + "\n  They stay if they were added by hand, or with a first client-side kubectl apply.\n"
 }

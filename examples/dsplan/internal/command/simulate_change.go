@@ -31,7 +31,7 @@ func (c *change) defineFlags(f *flags) {
 	})
 }
 
-// readManifests returns the manifests for the simulated DaemonSets. It reports errors, and then returns false.
+// readManifests returns the simulated DaemonSets that have a manifest, merged with it. It reports errors, and then returns false.
 func (s *simulation) readManifests(file string, live *dump.Cluster, simulated []dump.DaemonSet) ([]dump.DaemonSet, bool) {
 	if file == "" {
 		return nil, true
@@ -50,6 +50,10 @@ func (s *simulation) readManifests(file string, live *dump.Cluster, simulated []
 		case find(simulated, nameOf(manifest)).Name == "":
 			others = append(others, nameOf(manifest))
 		default:
+			if err := s.merge(find(simulated, nameOf(manifest)), &manifest); err != nil {
+				s.report(err)
+				return nil, false
+			}
 			used = append(used, manifest)
 		}
 	}
@@ -65,6 +69,20 @@ func (s *simulation) readManifests(file string, live *dump.Cluster, simulated []
 	return used, len(used) > 0
 }
 
+// merge replaces the DaemonSet of a manifest with the one that the server would store, and prints what that assumes.
+func (s *simulation) merge(live dump.DaemonSet, manifest *dump.DaemonSet) (err error) {
+	if manifest.Manifest == nil { // another dump has the whole spec
+		manifest.Objects.DaemonSet, err = diff.Apply(live.Objects.DaemonSet, manifest.Objects.DaemonSet)
+		return err
+	}
+	merged, err := diff.Merge(live.Objects.DaemonSet, manifest.Manifest)
+	if len(merged.Assumed) > 0 {
+		s.warn(nameOf(live) + ": " + strings.TrimSpace(describeAssumed(merged.Assumed)))
+	}
+	manifest.Objects.DaemonSet = merged.DaemonSet
+	return err
+}
+
 // apply replaces DaemonSets with changed copies, as an API server would. It returns an error if a part of the change fits
 // no DaemonSet, because users would misunderstand the result.
 func (c *change) apply(daemonSets, manifests []dump.DaemonSet) error {
@@ -77,11 +95,10 @@ func (c *change) apply(daemonSets, manifests []dump.DaemonSet) error {
 		if daemonSets[i].Err != nil {
 			continue
 		}
-		manifest := current
 		if changed := find(manifests, nameOf(daemonSets[i])); changed.Name != "" {
-			manifest = changed.Objects.DaemonSet
+			current = changed.Objects.DaemonSet
 		}
-		manifest = manifest.DeepCopy()
+		manifest := current.DeepCopy()
 		containers = append(containers, c.setImages(&manifest.Spec.Template.Spec)...)
 		changed, err := diff.Apply(current, manifest)
 		if err != nil {

@@ -1,0 +1,132 @@
+package diff
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	kjson "k8s.io/apimachinery/pkg/util/json"
+	"k8s.io/apimachinery/pkg/util/strategicpatch"
+
+	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
+)
+
+// Merged is the result of [Merge].
+type Merged struct {
+	DaemonSet *appsv1.DaemonSet
+	// Assumed contains the paths of stored fields that count as removed, although the last applied manifest is unknown.
+	// Show them to the user. It is empty if the spec does not depend on that manifest.
+	Assumed []string
+}
+
+// Merge returns the DaemonSet that an API server stores after kubectl apply. The manifest is JSON as the user wrote it, because
+// nulls and zeros differ from missing fields. A stored field stays if neither this manifest nor the last applied one has it.
+//
+// Helm, server-side apply and kubectl create do not record the last applied manifest. Merge then assumes that it had all stored
+// fields, apart from those that servers and kubectl rollout restart add.
+//
+// Merge returns an error if the manifest cannot be decoded or merged. In all other respects it is like [Apply].
+func Merge(stored *appsv1.DaemonSet, manifest []byte) (Merged, error) {
+	written, err := decode(manifest)
+	if err != nil {
+		return Merged{}, fmt.Errorf("diff: the manifest is invalid: %w", err)
+	}
+	replaced, err := Apply(stored, written)
+	if err != nil || stored == nil {
+		return Merged{DaemonSet: replaced}, err
+	}
+	var last []byte
+	if _, known := lastApplied(stored); known {
+		last = []byte(stored.Annotations[corev1.LastAppliedConfigAnnotation])
+	}
+	patched, err := threeWay(stored, last, manifest)
+	if err != nil {
+		return Merged{}, fmt.Errorf("diff: the manifest of %s/%s cannot be merged: %w", stored.Namespace, stored.Name, err)
+	}
+	if last != nil {
+		return Merged{DaemonSet: update(stored, patched)}, nil
+	}
+	keepAdded(&replaced.Spec.Template, &patched.Spec.Template)
+	result := Merged{DaemonSet: update(stored, replaced)}
+	for _, f := range fields(patched, result.DaemonSet) {
+		result.Assumed = append(result.Assumed, f.Path)
+	}
+	return result, nil
+}
+
+func decode(text []byte) (*appsv1.DaemonSet, error) {
+	ds := &appsv1.DaemonSet{}
+	if err := plain.CheckQuantities(text, ds); err != nil {
+		return nil, err
+	}
+	return ds, kjson.Unmarshal(text, ds)
+}
+
+// threeWay makes the patch of kubectl apply, and applies it as the server does. If last is nil, only nulls remove fields.
+func threeWay(stored *appsv1.DaemonSet, last, manifest []byte) (ds *appsv1.DaemonSet, err error) {
+	defer func() {
+		if recover() != nil { // strategicpatch panics, for example for a null in a list
+			ds, err = nil, errors.New("a list has an empty or invalid element")
+		}
+	}()
+	stored = stored.DeepCopy()
+	setDefaults(stored)
+	current, err := json.Marshal(stored)
+	if err != nil {
+		return nil, err
+	}
+	schema := strategicpatch.PatchMetaFromStruct{T: strategicpatch.GetTagStructTypeOrDie(stored)}
+	patch, err := strategicpatch.CreateThreeWayMergePatch(last, withLastApplied(manifest), current, schema, true)
+	if err != nil {
+		return nil, err
+	}
+	patched, err := strategicpatch.StrategicMergePatchUsingLookupPatchMeta(current, patch, schema)
+	if err != nil {
+		return nil, err
+	}
+	return decode(patched)
+}
+
+// withLastApplied records a valid manifest in its own annotation, as kubectl does. So no patch removes all annotations.
+func withLastApplied(manifest []byte) []byte {
+	var object unstructured.Unstructured
+	_ = kjson.Unmarshal(manifest, &object.Object) // the caller has decoded it
+	annotations := merge(object.GetAnnotations(), map[string]string{}, func(key string) bool { return key != corev1.LastAppliedConfigAnnotation })
+	object.SetAnnotations(annotations)
+	text, _ := json.Marshal(object.Object)
+	annotations[corev1.LastAppliedConfigAnnotation] = string(text)
+	object.SetAnnotations(annotations)
+	text, _ = json.Marshal(object.Object)
+	return text
+}
+
+// keepAdded takes the fields from a patched template that probably no manifest contained.
+func keepAdded(template, patched *corev1.PodTemplateSpec) {
+	if _, ok := patched.Annotations[restartedAt]; !ok {
+		delete(template.Annotations, restartedAt)
+	}
+	// The server restores each of the two fields from the other one.
+	spec, from := &template.Spec, &patched.Spec
+	spec.ServiceAccountName, spec.DeprecatedServiceAccount = from.ServiceAccountName, from.DeprecatedServiceAccount
+	if !spec.HostNetwork {
+		return
+	}
+	// Before Kubernetes v1.28, the server filled in the host ports of such templates.
+	ports := map[string][]corev1.ContainerPort{}
+	for _, c := range slices.Concat(from.InitContainers, from.Containers) {
+		ports[c.Name] = c.Ports
+	}
+	for _, c := range slices.Concat(spec.InitContainers, spec.Containers) {
+		for i, port := range c.Ports {
+			if slices.ContainsFunc(ports[c.Name], func(p corev1.ContainerPort) bool {
+				return p.HostPort == port.ContainerPort && p.Protocol == port.Protocol
+			}) {
+				fill(&c.Ports[i].HostPort, port.ContainerPort)
+			}
+		}
+	}
+}
