@@ -39,23 +39,30 @@ func Merge(stored *appsv1.DaemonSet, manifest []byte) (Merged, error) {
 	if err != nil || stored == nil {
 		return Merged{DaemonSet: replaced}, err
 	}
-	var last []byte
-	if _, known := lastApplied(stored); known {
-		last = []byte(stored.Annotations[corev1.LastAppliedConfigAnnotation])
+	if _, known := lastApplied(stored); !known {
+		return assume(stored, replaced, manifest), nil
 	}
-	patched, err := threeWay(stored, last, manifest)
+	patched, err := threeWay(stored, []byte(stored.Annotations[corev1.LastAppliedConfigAnnotation]), manifest)
 	if err != nil {
 		return Merged{}, fmt.Errorf("diff: the manifest of %s/%s cannot be merged: %w", stored.Namespace, stored.Name, err)
 	}
-	if last != nil {
-		return Merged{DaemonSet: update(stored, patched)}, nil
+	return Merged{DaemonSet: update(stored, patched)}, nil
+}
+
+// assume corrects the result of Apply, and compares it with a merge that removes nothing.
+func assume(stored, replaced *appsv1.DaemonSet, manifest []byte) Merged {
+	var removed []Field
+	if patched, err := threeWay(stored, nil, manifest); err == nil {
+		keepAdded(&replaced.Spec.Template, &patched.Spec.Template)
+		removed = fields(update(stored, patched), update(stored, replaced))
+	} else { // server-side apply merges more lists, such as one port with two protocols
+		removed = slices.DeleteFunc(fields(stored, replaced), func(f Field) bool { return f.After != "" })
 	}
-	keepAdded(&replaced.Spec.Template, &patched.Spec.Template)
 	result := Merged{DaemonSet: update(stored, replaced)}
-	for _, f := range fields(patched, result.DaemonSet) {
+	for _, f := range removed {
 		result.Assumed = append(result.Assumed, f.Path)
 	}
-	return result, nil
+	return result
 }
 
 func decode(text []byte) (*appsv1.DaemonSet, error) {

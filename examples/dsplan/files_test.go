@@ -49,7 +49,7 @@ func TestOrdinaryFiles(t *testing.T) {
 			stdin: strings.ReplaceAll(textOf(t, "appended-lists.yaml"), "\napiVersion:", "\n---\napiVersion:"),
 		},
 		{give: diff + "with-no-namespace.yaml", clean: diff + "with-image.yaml", out: "^# demo/agent\n", err: "using demo/agent"},
-		{give: "diff -f two-daemonsets.yaml -n demo -with with-no-namespace.yaml", clean: diff + "with-image.yaml", out: "^# demo/agent\n"},
+		{give: "diff -f two-daemonsets.yaml -n demo -with with-no-namespace.yaml", clean: "diff -f two-daemonsets.yaml -with with-image.yaml", out: "^# demo/agent\n"},
 		{give: diff + "with-misindented.yaml", status: 1, out: `with-misindented.yaml.*spec.template.tolerations`},
 		{give: diff + "with-misspelled.yaml", status: 1, out: `with-misspelled.yaml.*maxUnavaliable`},
 		{give: node + "node-misplaced-taints.yaml", status: 1, err: `node-misplaced-taints.yaml.*taints`},

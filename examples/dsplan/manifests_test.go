@@ -50,6 +50,7 @@ func TestChartsOnStandardInput(t *testing.T) {
 		want           string
 	}{
 		{"diff", same, 0, "template: unchanged"},
+		{"diff", strings.Replace(same, "      labels:", "      annotations:\n      labels:", 1), 0, "template: unchanged"},
 		{"diff", changed, 0, "replaced on 3 nodes"},
 		{"diff", editedCase(t, "healthy.yaml", "maxSurge", "maxSurg"), 1, `did you mean "maxSurge"?`},
 		{"simulate", changed + "---\n" + otherDaemonSet, 0, "not in the dump or not selected: other/other"},
@@ -61,4 +62,13 @@ func TestChartsOnStandardInput(t *testing.T) {
 		assert.Contains(t, got.out+got.err, tt.want)
 		assert.Contains(t, got.err, `unknown field "spec.template.spec.future"`, "a warning for a typed object of -f")
 	}
+}
+
+func TestDiffNamesShortages(t *testing.T) {
+	live := write(t, "live.yaml", editedCase(t, "healthy.yaml",
+		"    conditions:\n    - lastHeartbeatTime", "    allocatable: {cpu: 2, pods: 9}\n    conditions:\n    - lastHeartbeatTime"))[0]
+	large := editedCase(t, "with-same.yaml") + "        resources: {requests: {cpu: 8}}\n"
+	const cause = "insufficient cpu: 8 requested, 6 missing"
+	assert.Contains(t, dsplan(large, "diff", "-f", live, "-with", "-").out, "3 nodes (n1, n2, n3): "+cause+"\nnote: ")
+	assert.Contains(t, dsplan(large, "diff", "-f", live, "-with", "-", "-o", "json").out, `"blocked":[{"node":"n1","cause":"`+cause)
 }

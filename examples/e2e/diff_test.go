@@ -42,6 +42,7 @@ func manifestChanges() []manifestChange {
 	env := func(list string) p { return p{container: "env: [" + list + "]"} }
 	port := func(fields string) p { return p{pod: "hostNetwork: true", container: "ports: [{" + fields + "}]"} }
 	account, tolerant := p{pod: "serviceAccountName: default"}, p{pod: "tolerations: [{key: a, operator: Exists}]"}
+	dns := p{container: "ports: [{containerPort: 53, protocol: UDP}, {containerPort: 53}]"}
 	return []manifestChange{
 		{name: "same"},
 		{name: "defaults", to: p{pod: "dnsPolicy: ClusterFirst", container: "imagePullPolicy: IfNotPresent"}},
@@ -54,6 +55,8 @@ func manifestChanges() []manifestChange {
 		{name: "account-removed", from: account},
 		{name: "account-alias", from: account, to: p{pod: "serviceAccount: default"}},
 		{name: "alias-changed", from: p{pod: "serviceAccount: default"}, to: p{pod: "serviceAccount: other"}},
+		{name: "two-protocols", from: dns, to: dns},
+		{name: "server-protocols", tool: "server", from: dns, to: dns},
 		{name: "env-stays", edit: "env"},
 		{name: "env-beside", edit: "env", from: env("{name: A}"), to: env("{name: A}")},
 		{name: "image-adopted", edit: "image", to: p{tag: "v2"}},

@@ -24,7 +24,7 @@ var imports = map[string][]string{
 	"daemonset/events":             {"daemonset", "placement"},
 	"daemonset/internal/inspect":   {"daemonset", "daemonset/internal/plain"},
 	"daemonset/explain":            {"daemonset", "daemonset/steer", "daemonset/internal/inspect", "daemonset/internal/plain", "placement", "rollout", "rollout/policy"},
-	"daemonset/diff":               {"daemonset", "daemonset/internal/inspect", "daemonset/internal/plain", "daemonset/explain", "daemonset/steer", "placement", "rollout"},
+	"daemonset/diff":               {"daemonset", "daemonset/internal/inspect", "daemonset/internal/plain", "daemonset/explain", "daemonset/internal/capacity", "daemonset/steer", "placement", "rollout"},
 	"daemonset/status":             {"daemonset", "daemonset/steer", "daemonset/internal/inspect", "daemonset/internal/plain", "rollout", "backoff"},
 	"daemonset/internal/capacity":  {"daemonset", "daemonset/internal/plain", "placement", "placement/fit"},
 	"daemonset/simulate":           {"daemonset", "daemonset/internal/capacity", "daemonset/internal/plain", "daemonset/steer", "placement", "placement/fit", "rollout", "backoff", "expectations", "internal/lifecycle"},

@@ -112,6 +112,7 @@ type diffJSON struct {
 	DaemonSet string       `json:"daemonSet"`
 	Counts    []diff.Count `json:"counts"`
 	Report    *diff.Report `json:"report,omitempty"`
+	Fit       diff.Fit     `json:"fit,omitzero"`
 	Assumed   []string     `json:"assumedRemoved,omitempty"`
 	Error     string       `json:"error,omitempty"`
 }
@@ -119,12 +120,13 @@ type diffJSON struct {
 func (r *run) compare(c comparison, maxNames int) {
 	r.show("comparing " + c.name)
 	var report diff.Report
-	err := c.err
+	var fit diff.Fit
+	after, err := daemonset.Snapshot{Objects: c.after, Now: r.now}, c.err
 	if err == nil {
-		report, err = diff.Snapshots(
-			daemonset.Snapshot{Objects: c.before, Now: r.now}, daemonset.Snapshot{Objects: c.after, Now: r.now},
-			r.options(),
-		)
+		report, err = diff.Snapshots(daemonset.Snapshot{Objects: c.before, Now: r.now}, after, r.options())
+	}
+	if err == nil && !report.Empty() {
+		fit, err = diff.CheckFit(after, r.options())
 	}
 	if err != nil {
 		r.exit = exitFailed
@@ -135,9 +137,9 @@ func (r *run) compare(c comparison, maxNames int) {
 	case err != nil:
 		r.printText(c.name, "error: "+shorten(err)+"\n")
 	case r.output == jsonOutput:
-		r.printJSON(diffJSON{DaemonSet: c.name, Counts: append([]diff.Count{}, report.Counts()...), Report: &report, Assumed: c.assumed})
+		r.printJSON(diffJSON{DaemonSet: c.name, Counts: append([]diff.Count{}, report.Counts()...), Report: &report, Fit: fit, Assumed: c.assumed})
 	default:
-		r.printText(c.name, diff.Describe(report, maxNames)+describeAssumed(c.assumed))
+		r.printText(c.name, diff.Describe(report, maxNames)+diff.DescribeFit(fit, maxNames)+describeAssumed(c.assumed))
 	}
 }
 

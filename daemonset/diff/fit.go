@@ -1,0 +1,152 @@
+package diff
+
+import (
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/internal/capacity"
+	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
+	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
+)
+
+// Fit says where new pods lack room. Its nodes are sorted by name.
+type Fit struct {
+	Checked  int        `json:"checked"`            // eligible nodes that do not have an updated pod yet
+	Blocked  []Shortage `json:"blocked,omitempty"`  // the pod stays pending, or the kubelet rejects it
+	Preempts []Shortage `json:"preempts,omitempty"` // the pod takes the room of other pods
+	Notes    []string   `json:"notes,omitempty"`    // what the snapshot did not show
+}
+
+// Shortage is what a node lacks for a new pod.
+type Shortage struct {
+	Node    string   `json:"node"`
+	Cause   string   `json:"cause"`             // with the missing amounts
+	Surge   bool     `json:"surge,omitempty"`   // the pod would fit without the old one, which maxSurge keeps
+	Victims []string `json:"victims,omitempty"` // the preempted pods, as namespace/name
+}
+
+// CheckFit checks resources, the pod limit, host ports and node pressure for the new pods of the snapshot after a change.
+// It counts Objects.OtherPods. Without a DaemonSet, the result is empty. The error is that of [daemonset.Compute].
+func CheckFit(after daemonset.Snapshot, o daemonset.Options) (Fit, error) {
+	s, err := newSide(after, o)
+	if err != nil || s.ds == nil {
+		return Fit{}, err
+	}
+	cluster := capacity.New(after, s.ownsPod())
+	pod := cluster.ForTemplate(&s.ds.Spec.Template.Spec)
+	surges := s.strategy().MaxSurge > 0 && o.Surge != daemonset.SurgeOrReplace
+	var f Fit
+	for i := range s.plan.Nodes {
+		report := &s.plan.Nodes[i]
+		if !s.needsRoom(report) {
+			continue
+		}
+		node := s.Nodes[report.Name]
+		if o.CustomizePod != nil {
+			template := s.ds.Spec.Template.DeepCopy()
+			o.CustomizePod(node, template)
+			pod = cluster.ForTemplate(&template.Spec)
+		}
+		var beside []*corev1.Pod
+		if surges {
+			beside = s.readyPods(report)
+		}
+		f.check(pod, node, beside)
+	}
+	if f.Checked > 0 {
+		f.Notes = cluster.Notes()
+	}
+	return f, nil
+}
+
+// ownsPod returns a function that reports whether a pod is in the plan, or is controlled by the DaemonSet.
+func (s *side) ownsPod() func(*corev1.Pod) bool {
+	own := map[daemonset.Ref]bool{}
+	for i := range s.plan.Nodes {
+		for _, pod := range s.plan.Nodes[i].Pods {
+			own[pod.Ref] = true
+		}
+	}
+	return func(pod *corev1.Pod) bool {
+		return own[daemonset.Ref{Namespace: pod.Namespace, Name: pod.Name, UID: pod.UID}] || s.ds.UID != "" && metav1.IsControlledBy(pod, s.ds)
+	}
+}
+
+// needsRoom reports whether the node is eligible, and no updated pod is bound to it.
+func (s *side) needsRoom(report *daemonset.NodeReport) bool {
+	return report.Placement.Decision.ShouldRun() && !slices.ContainsFunc(report.Pods, func(p daemonset.PodReport) bool {
+		return p.Updated && p.State == daemonset.Live && s.Pods[p.Ref].Spec.NodeName != ""
+	})
+}
+
+// readyPods returns the pods that a surge keeps until the new pod is available.
+func (s *side) readyPods(report *daemonset.NodeReport) []*corev1.Pod {
+	var pods []*corev1.Pod
+	for _, p := range report.Pods {
+		if pod := s.Pods[p.Ref]; p.State == daemonset.Live && inspect.Condition(pod, corev1.PodReady).Status == corev1.ConditionTrue {
+			pods = append(pods, pod)
+		}
+	}
+	return pods
+}
+
+func (f *Fit) check(pod *capacity.Pod, node *corev1.Node, beside []*corev1.Pod) {
+	f.Checked++
+	answer := pod.Check(node, beside...)
+	if len(answer.Findings) == 0 {
+		return
+	}
+	shortage := Shortage{Node: node.Name, Cause: answer.Cause(), Surge: len(beside) > 0 && len(pod.Check(node).Findings) == 0}
+	for _, victim := range answer.Victims {
+		shortage.Victims = append(shortage.Victims, victim.Namespace+"/"+victim.Name)
+	}
+	if answer.Verdict == capacity.Preempts {
+		f.Preempts = append(f.Preempts, shortage)
+	} else {
+		f.Blocked = append(f.Blocked, shortage)
+	}
+}
+
+// DescribeFit returns text that can follow that of [Describe]. The number limits the names in a line, and the different
+// causes; a negative number lists all.
+func DescribeFit(f Fit, names int) string {
+	var lines plain.Lines
+	if len(f.Blocked) > 0 {
+		lines.Add(0, "fit: the new pod does not fit on "+plain.Count(len(f.Blocked), "node"))
+		addShortages(&lines, f.Blocked, names)
+	}
+	if len(f.Preempts) > 0 {
+		lines.Add(0, "fit: the new pod preempts other pods on "+plain.Count(len(f.Preempts), "node"))
+		addShortages(&lines, f.Preempts, names)
+	}
+	for _, note := range f.Notes {
+		lines.Add(0, "note: "+note)
+	}
+	return lines.String()
+}
+
+func addShortages(lines *plain.Lines, shortages []Shortage, limit int) {
+	left := len(shortages)
+	for i, group := range inspect.GroupBy(shortages, (*Shortage).text) {
+		if limit >= 0 && i > limit {
+			lines.Add(1, "and "+plain.Count(left, "other node"))
+			return
+		}
+		var names []string
+		for _, s := range group {
+			names = append(names, s.Node)
+		}
+		lines.Add(1, plain.Nodes(names, limit)+": "+group[0].text())
+		left -= len(group)
+	}
+}
+
+func (s *Shortage) text() string {
+	if s.Surge {
+		return s.Cause + "; it fits without maxSurge"
+	}
+	return s.Cause
+}
