@@ -21,7 +21,7 @@ import (
 const parallelScenarios = "12"
 
 func TestMain(m *testing.M) {
-	components.Dispatch()
+	components.DispatchWith(map[string]func() int{kubeletComponent: runKubelet})
 	flag.Parse()
 	_ = flag.Set("test.parallel", parallelScenarios)
 	code := m.Run()

@@ -26,7 +26,10 @@ const (
 
 // Dispatch runs the component that Variable selects, and exits with its exit code. If Variable is not set, Dispatch
 // returns. Call it first in main or TestMain, because the component parses the arguments of the process.
-func Dispatch() {
+func Dispatch() { DispatchWith(nil) }
+
+// DispatchWith is Dispatch with more components, by name. Each returns its exit code.
+func DispatchWith(more map[string]func() int) {
 	name, ok := os.LookupEnv(Variable)
 	if !ok {
 		return
@@ -41,6 +44,9 @@ func Dispatch() {
 		Controller:        func() int { return command.Controller().Main(os.Args[1:]) },
 		Steer:             func() int { return program.New().Main(os.Args[1:]) },
 	}[name]
+	if !ok {
+		run, ok = more[name]
+	}
 	if !ok {
 		fmt.Fprintf(os.Stderr, "%s: unknown component %q\n", Variable, name)
 		os.Exit(2)

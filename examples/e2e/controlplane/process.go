@@ -80,6 +80,14 @@ func (p *Process) Running() bool {
 	return cmd != nil && !isClosed(end)
 }
 
+// PID returns the process ID of the last run, or 0 before the first start.
+func (p *Process) PID() int {
+	if cmd, _ := p.last(); cmd != nil {
+		return cmd.Process.Pid
+	}
+	return 0
+}
+
 // Done returns a channel that is closed when the process ends.
 func (p *Process) Done() <-chan struct{} {
 	_, end := p.last()
