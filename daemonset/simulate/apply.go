@@ -137,8 +137,8 @@ func (s *simulation) create(plan daemonset.Plan, c daemonset.PodCreate) {
 	s.addEvent(p, Created, c.Reason)
 	s.each(func(planner *daemonset.Planner) { planner.PutPod(p.obj) })
 	s.recount(n)
-	if c.Bind {
-		s.schedule(s.now+s.duration(startTime, p), p, (*simulation).start)
+	if p.bound() {
+		s.bind(p)
 	} else {
 		s.schedule(s.now+s.options.Model.Bind, p, (*simulation).bind)
 	}
@@ -158,7 +158,11 @@ func (s *simulation) newName() string {
 // delete deletes a pod. It returns false if the pod was terminating already.
 func (s *simulation) delete(d daemonset.PodDelete) bool {
 	s.countWrite("pods", "delete")
-	p := s.pods[d.Pod.Name]
+	return s.terminate(s.pods[d.Pod.Name], d.Reason)
+}
+
+// terminate is delete without a write of the controller.
+func (s *simulation) terminate(p *pod, reason daemonset.Reason) bool {
 	if p.terminating() {
 		return false
 	}
@@ -170,7 +174,7 @@ func (s *simulation) delete(d daemonset.PodDelete) bool {
 		at := metav1.NewTime(s.result.Start.Add(stopped))
 		obj.DeletionTimestamp = &at
 	})
-	s.addEvent(p, Deleted, d.Reason)
+	s.addEvent(p, Deleted, reason)
 	s.schedule(stopped, p, (*simulation).remove)
 	return true
 }

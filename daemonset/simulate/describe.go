@@ -28,19 +28,23 @@ func Describe(r Result) string {
 }
 
 // Summary returns the text form of a result without its nodes.
-func Summary(r Result) string {
+func Summary(r Result) string { return summary(r, "", "") }
+
+// summary adds detail to the first line, and more lines after the waiting nodes.
+func summary(r Result, detail, more string) string {
 	b := &strings.Builder{}
 	line := func(label, format string, values ...any) {
 		fmt.Fprintf(b, "%-10s %s\n", label, plain.Printable(fmt.Sprintf(format, values...)))
 	}
-	line("outcome", "%s after %s: %d of %s complete, %s, seed %d",
-		r.Outcome, r.Duration, r.Complete, count(r.Desired, "node"), count(r.Syncs, "sync"), r.Seed)
+	line("outcome", "%s after %s: %d of %s complete%s, %s, seed %d",
+		r.Outcome, r.Duration, r.Complete, count(r.Desired, "node"), detail, count(r.Syncs, "sync"), r.Seed)
 	if r.Rollback != "" {
 		line("rollback", "%s", r.Rollback)
 	}
 	for _, w := range r.Waits {
 		line("waiting", "%s", w)
 	}
+	b.WriteString(more)
 	line("pods", "at most %d", r.PeakPods)
 	line("worst", "%s", r.Worst.text(r.Desired))
 	for _, z := range r.Zones {

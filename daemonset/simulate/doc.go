@@ -5,7 +5,7 @@
 // simulation. Run reads no clock and does no I/O. [daemonset.Compute] or a [daemonset.Planner] makes the plans,
 // and the package simulates only what a cluster does with them.
 //
-// A simulation repeats three steps. It runs the tasks of the scheduler and the kubelets that are due (tasks.go), with the
+// A simulation repeats three steps. It runs the tasks of the scheduler and the kubelets that are due (tasks.go, room.go), with the
 // faults of the model (pod_faults.go, node_changes.go). It syncs (run.go, apply.go). Then it advances the clock to the next task.
 // [Audit] checks the plan of each sync (audit.go).
 package simulate

@@ -43,6 +43,9 @@ type node struct {
 	pods     []*pod
 	count    podCount // of pods
 	result   Node
+
+	rejections int      // of new pods, by the kubelet
+	victims    []string // see Preemption.Pods
 }
 
 // readiness returns the status of the Ready condition. A node without this condition counts as ready.

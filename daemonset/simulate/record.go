@@ -111,6 +111,7 @@ func (s *simulation) finish(early Outcome, strategy appsv1.DaemonSetUpdateStrate
 	case complete && !s.hasHiddenDamage(plan.Rollout):
 		s.result.Outcome = Complete
 	}
+	s.result.Capacity = s.capacityAtEnd()
 	return s.result, nil
 }
 

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/placement"
 )
 
 // Result is the result of a simulation. Equal inputs give results that are equal byte for byte, as text ([Describe]) and as
@@ -40,8 +41,33 @@ type Result struct {
 	Nodes []Node  `json:"nodes"` // by name
 	Curve []Point `json:"curve"` // by time; one for each time at which a number changed
 
+	// Capacity says where the pod does not fit. It has a JSON form of its own, so golden files of results do not contain it.
+	Capacity Capacity `json:"-"`
+
 	// Final is the state at the end. It shares objects with the snapshot at the start, so callers must not modify them.
 	Final daemonset.Snapshot `json:"-"`
+}
+
+// Capacity describes the room for new pods. [Report] returns it as text.
+type Capacity struct {
+	Stuck       []StuckNode  `json:"stuck,omitempty"`       // by name
+	Preemptions []Preemption `json:"preemptions,omitempty"` // by node
+	Notes       []string     `json:"notes,omitempty"`       // sentences about what the snapshot did not show
+}
+
+// StuckNode is a node on which the pod does not fit at the end.
+type StuckNode struct {
+	Node     string              `json:"node"`
+	Reached  bool                `json:"reached"`            // the pod exists; false if the update ended before this node
+	Rejected bool                `json:"rejected,omitempty"` // the kubelet fails each pod; otherwise the pod stays pending
+	Cause    string              `json:"cause"`              // the findings as text
+	Findings []placement.Finding `json:"findings"`
+}
+
+// Preemption contains the pods that new pods have preempted on a node.
+type Preemption struct {
+	Node string   `json:"node"`
+	Pods []string `json:"pods"` // NAMESPACE/NAME, sorted
 }
 
 // Outcome is how a simulation ended.

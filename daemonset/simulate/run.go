@@ -27,8 +27,9 @@ import (
 // If a plan contains a rollback, the simulation ends with the outcome RolledBack. To continue, call Run with
 // Result.Final and the template of the previous revision.
 //
-// The simulated scheduler knows neither resources nor the pods of other owners. It binds a pod after
-// Model.Bind, unless another pod of the DaemonSet uses the same host port.
+// A new pod needs room next to the other pods of the snapshot: resources, the pod limit and host ports count. Without room,
+// it preempts pods with a lower priority or stays pending. A node that shows no resources has enough of them.
+// A kubelet under pressure rejects three pods, and the fourth never starts. See Result.Capacity.
 //
 // The error is a *daemonset.InvalidError if no plan is possible, or it names the invalid field of the model.
 // The result is then zero.

@@ -14,6 +14,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/backoff"
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/internal/capacity"
 	"github.com/daemonplan/daemonplan/placement"
 	"github.com/daemonplan/daemonplan/rollout"
 )
@@ -44,6 +45,9 @@ type simulation struct {
 	nextSync  time.Duration   // when a sync is necessary although nothing changes; zero means never
 	recheck   time.Duration   // the same, but only for the record and the account
 
+	room    *capacity.Cluster
+	demands map[string]*capacity.Pod // of new pods, by revision hash
+
 	joined       int // the number in the name of the last new node
 	removalsLeft int // see Model.MaxRemovals
 }
@@ -55,6 +59,10 @@ type pod struct {
 	number   int         // among the new pods of the node, from 1; zero for a pod of the snapshot
 	original bool        // the pod has not changed since the snapshot
 	restarts int32       // after simulated crashes
+
+	demand    *capacity.Pod // see demandOf
+	placed    bool          // the scheduler and the kubelet have accepted the pod
+	preempted bool          // the pod has preempted others
 }
 
 func (p *pod) terminating() bool { return p.obj.DeletionTimestamp != nil }
@@ -81,6 +89,7 @@ func newSimulation(snapshot daemonset.Snapshot, o Options, plan daemonset.Plan) 
 		backoff:   backoff.Store{Policy: o.Plan.Backoff},
 		suspended: snapshot.Suspended,
 		pods:      map[string]*pod{},
+		demands:   map[string]*capacity.Pod{},
 		result: Result{
 			DaemonSetRef: daemonset.Ref{Namespace: ds.Namespace, Name: ds.Name, UID: ds.UID},
 			Revision:     plan.Revision,
@@ -98,7 +107,7 @@ func newSimulation(snapshot daemonset.Snapshot, o Options, plan daemonset.Plan) 
 	s.loadPolicy()
 	objects := s.planner.Snapshot().Objects // by name
 	s.loadNodes(objects.Nodes, plan)
-	s.loadPods(objects.Pods)
+	s.loadPods(objects)
 	for _, n := range s.nodes {
 		n.count = s.countPods(n, nil)
 		n.result.States = []StatePeriod{{State: n.state()}}
@@ -164,17 +173,22 @@ func (s *simulation) countNode(n *node, by int) {
 
 // loadPods loads the pods that the DaemonSet owns or adopts. It leaves out pods that the selector does not match, because
 // the first plan releases them.
-func (s *simulation) loadPods(objects []*corev1.Pod) {
+func (s *simulation) loadPods(objects daemonset.Objects) {
 	selector, err := metav1.LabelSelectorAsSelector(s.planner.DaemonSet().Spec.Selector)
 	if err != nil {
 		return // not possible, because a plan exists
 	}
 	s.selector = selector
-	for _, obj := range objects {
-		if !s.selects(&obj.ObjectMeta) {
+	objects.OtherPods = nil // a Planner has all pods in Pods
+	isOwn := func(obj *corev1.Pod) bool {
+		return obj.Namespace == objects.DaemonSet.Namespace && s.selects(&obj.ObjectMeta)
+	}
+	s.room = capacity.New(daemonset.Snapshot{Objects: objects, Now: s.clock()}, isOwn)
+	for _, obj := range objects.Pods {
+		if !isOwn(obj) {
 			continue
 		}
-		p := &pod{obj: obj, original: true}
+		p := &pod{obj: obj, original: true, placed: obj.Spec.NodeName != ""}
 		if name, ok := placement.TargetNode(obj); ok && (!p.terminating() || !p.finished()) {
 			if p.node = s.node(name); p.node == nil {
 				s.strays = append(s.strays, p)

@@ -10,8 +10,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/daemonplan/daemonplan/daemonset"
-	"github.com/daemonplan/daemonplan/placement"
-	"github.com/daemonplan/daemonplan/placement/fit"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -94,6 +92,8 @@ func (s *simulation) resumeStart(p *pod) {
 	switch {
 	case at > -maxDelay && !rollout.BrokenAt(p.obj, maxDelay).IsZero():
 		s.schedule(at, p, next)
+	case !p.bound() && s.check(p).After.After(s.clock()): // it waits for a terminating pod
+		s.schedule(0, p, next)
 	case s.isUpdated(p):
 		s.scheduleRemoval(p.node)
 	}
@@ -118,29 +118,6 @@ func (s *simulation) duration(of purpose, p *pod) time.Duration {
 		d *= time.Duration(model.SlowFactor)
 	}
 	return d
-}
-
-// bind binds a pod to its node, unless another pod of the DaemonSet uses a host port that it needs.
-func (s *simulation) bind(p *pod) bool {
-	if p.bound() || p.terminating() || p.finished() {
-		return false
-	}
-	others := fit.NewOccupancy()
-	for _, other := range p.node.pods {
-		if other.bound() && !other.finished() {
-			others.Add(other.obj)
-		}
-	}
-	if others.Len() > 0 {
-		result := fit.NewMatcher(&p.obj.Spec, fit.Options{}).Evaluate(p.node.obj, others)
-		if slices.ContainsFunc(result.Findings, func(f placement.Finding) bool { return f.Code == placement.HostPortTaken }) {
-			return false // remove tries again
-		}
-	}
-	s.update(p, func(obj *corev1.Pod) { obj.Spec.NodeName = p.node.obj.Name })
-	s.addEvent(p, Bound, "")
-	s.schedule(s.now+s.duration(startTime, p), p, (*simulation).start)
-	return len(p.node.pods) > 1 // a plan reads only then whether the pod is bound
 }
 
 // start makes a pod ready, unless the model lets it fail.
@@ -193,7 +170,7 @@ func (s *simulation) becomeAvailable(p *pod) bool {
 	return true
 }
 
-// remove removes a pod that has terminated. Other pods of the node can wait for its host ports.
+// remove removes a pod that has terminated. Other pods of the node can wait for its room.
 func (s *simulation) remove(p *pod) bool {
 	needsKubelet := p.node != nil && p.bound() && !p.finished()
 	if len(p.obj.Finalizers) > 0 || needsKubelet && !p.node.kubeletWorks() {
@@ -207,11 +184,7 @@ func (s *simulation) remove(p *pod) bool {
 	s.addEvent(p, Gone, "")
 	if p.node != nil {
 		p.node.pods = slices.DeleteFunc(p.node.pods, func(other *pod) bool { return other == p })
-		for _, other := range p.node.pods {
-			if !other.bound() {
-				s.schedule(s.now, other, (*simulation).bind)
-			}
-		}
+		s.retry(p.node)
 		s.recount(p.node)
 	}
 	return true

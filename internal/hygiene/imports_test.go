@@ -27,7 +27,7 @@ var imports = map[string][]string{
 	"daemonset/diff":               {"daemonset", "daemonset/internal/inspect", "daemonset/internal/plain", "daemonset/explain", "daemonset/internal/capacity", "daemonset/steer", "placement", "rollout"},
 	"daemonset/status":             {"daemonset", "daemonset/steer", "daemonset/internal/inspect", "daemonset/internal/plain", "rollout", "backoff"},
 	"daemonset/internal/capacity":  {"daemonset", "daemonset/internal/plain", "placement", "placement/fit"},
-	"daemonset/simulate":           {"daemonset", "daemonset/internal/capacity", "daemonset/internal/plain", "daemonset/steer", "placement", "placement/fit", "rollout", "backoff", "expectations", "internal/lifecycle"},
+	"daemonset/simulate":           {"daemonset", "daemonset/internal/capacity", "daemonset/internal/inspect", "daemonset/internal/plain", "daemonset/steer", "placement", "rollout", "backoff", "expectations", "internal/lifecycle"},
 	"daemonset/steer":              {"daemonset", "daemonset/internal/condition", "rollout", "rollout/policy"},
 	"daemonset/dump":               {"daemonset", "daemonset/internal/plain", "rollout/policy", "rollout", "internal/yamltext"},
 	"daemonset/plantest":           {"daemonset", "daemonset/dump"},

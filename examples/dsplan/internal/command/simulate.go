@@ -77,6 +77,7 @@ func (s *simulation) simulateAll(daemonSets []dump.DaemonSet) {
 type simulationJSON struct {
 	DaemonSet string `json:"daemonSet"`
 	simulate.Result
+	Capacity simulate.Capacity `json:"capacity,omitzero"`
 }
 
 func (s *simulation) simulate(ctx context.Context, ds dump.DaemonSet) {
@@ -97,9 +98,9 @@ func (s *simulation) simulate(ctx context.Context, ds dump.DaemonSet) {
 	case htmlOutput:
 		s.pages = append(s.pages, result)
 	case jsonOutput:
-		s.printJSON(simulationJSON{DaemonSet: name, Result: result})
+		s.printJSON(simulationJSON{DaemonSet: name, Result: result, Capacity: result.Capacity})
 	default:
-		s.printText(name, simulate.Summary(result)+s.conclusion(result)+timeline(result))
+		s.printText(name, simulate.Report(result)+s.conclusion(result)+timeline(result))
 	}
 }
 

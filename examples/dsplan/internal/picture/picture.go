@@ -25,7 +25,7 @@ func Write(w io.Writer, results []simulate.Result) error {
 	data := make([]result, 0, len(results))
 	var names []string
 	for _, r := range results {
-		data = append(data, result{Result: r, Summary: simulate.Summary(r) + simulate.Conclusion(r)})
+		data = append(data, result{Result: r, Summary: simulate.Report(r) + simulate.Conclusion(r)})
 		names = append(names, r.DaemonSetRef.Namespace+"/"+r.DaemonSetRef.Name)
 	}
 	encoded, err := json.Marshal(data) // also escapes text that would end the script element

@@ -1,0 +1,87 @@
+package simulate
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
+	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
+)
+
+// Report is [Summary] with Result.Capacity, and with a first line that makes sense alone. It is for people, and its words
+// can change.
+func Report(r Result) string { return summary(r, outcomeDetail(r), r.Capacity.text()) }
+
+// outcomeDetail returns what the number of complete nodes does not say about the outcome.
+func outcomeDetail(r Result) string {
+	waiting := 0
+	for _, w := range r.Waits {
+		waiting += len(w.Nodes)
+	}
+	switch {
+	case r.Outcome == Complete && r.Complete < r.Desired:
+		return fmt.Sprintf(", the policy leaves out %d", r.Desired-r.Complete)
+	case len(r.Capacity.Stuck) > 0:
+		return ", the pod does not fit on " + count(len(r.Capacity.Stuck), "node")
+	case r.Complete < r.Desired:
+		return ""
+	case r.Desired == 0:
+		return ", no node is eligible"
+	case r.Outcome == Complete:
+		return ""
+	case waiting > 0:
+		return ", but pods remain on " + count(waiting, "ineligible node")
+	case r.Outcome == Stalled || r.Outcome == RolledBack:
+		return ", but the update failed on nodes that are gone or no longer eligible"
+	}
+	return ", but more changes were due"
+}
+
+func (c Capacity) text() string {
+	const maxCauses = 10
+	b := &strings.Builder{}
+	line := func(label, text string) { fmt.Fprintf(b, "%-10s %s\n", label, plain.Printable(text)) }
+	var reached, others []StuckNode
+	for _, n := range c.Stuck {
+		if n.Reached {
+			reached = append(reached, n)
+		} else {
+			others = append(others, n)
+		}
+	}
+	groups := append(inspect.GroupBy(reached, (*StuckNode).text), inspect.GroupBy(others, (*StuckNode).text)...)
+	left := len(c.Stuck)
+	for _, group := range groups[:min(len(groups), maxCauses)] {
+		var names []string
+		for _, n := range group {
+			names = append(names, n.Node)
+		}
+		left -= len(group)
+		line("stuck", firstNames(names)+"  "+group[0].text())
+	}
+	if left > 0 {
+		line("stuck", count(left, "more node"))
+	}
+	var nodes, pods []string
+	for _, p := range c.Preemptions {
+		nodes, pods = append(nodes, p.Node), append(pods, p.Pods...)
+	}
+	if len(nodes) > 0 {
+		line("preempts", fmt.Sprintf("%s on %s: %s", count(len(pods), "pod"), count(len(nodes), "node"), firstNames(pods)))
+	}
+	for _, note := range c.Notes {
+		line("note", note)
+	}
+	return b.String()
+}
+
+func (n *StuckNode) text() string {
+	text := "pending"
+	if n.Rejected {
+		text = "rejected by the kubelet"
+	}
+	if !n.Reached {
+		text = "would be " + text
+	}
+	return text + ", " + n.Cause
+}
