@@ -1,6 +1,7 @@
 package capacity
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -48,9 +49,11 @@ func (a Answer) Cause() string {
 
 // Pod checks nodes for one spec.
 type Pod struct {
-	cluster *Cluster
-	spec    *corev1.PodSpec
-	matcher *fit.Matcher
+	cluster   *Cluster
+	spec      *corev1.PodSpec
+	matcher   *fit.Matcher
+	requests  corev1.ResourceList
+	resources []corev1.ResourceName // the keys of requests
 }
 
 // ForTemplate is ForPod for a pod that does not exist yet. It adds what admission has added to the pods of the snapshot.
@@ -71,7 +74,11 @@ func (c *Cluster) ForPod(spec *corev1.PodSpec) *Pod {
 	}
 	anywhere := *spec
 	anywhere.NodeName, anywhere.NodeSelector, anywhere.Affinity, anywhere.Volumes = "", nil, nil, nil
-	return &Pod{cluster: c, spec: spec, matcher: fit.NewMatcher(&anywhere, fit.Options{CriticalResources: true})}
+	requests := fit.Requests(spec)
+	return &Pod{
+		cluster: c, spec: spec, matcher: fit.NewMatcher(&anywhere, fit.Options{CriticalResources: true}),
+		requests: requests, resources: slices.Sorted(maps.Keys(requests)),
+	}
 }
 
 // Spec returns the spec after admission. The caller must not modify it.
@@ -80,16 +87,12 @@ func (p *Pod) Spec() *corev1.PodSpec { return p.spec }
 // Check returns what happens to the pod on an eligible node. The pods in beside are those of the DaemonSet that stay there,
 // such as the old pod during a surge.
 func (p *Pod) Check(node *corev1.Node, beside ...*corev1.Pod) Answer {
-	priority, _ := p.cluster.admission.priority(p.spec)
-	pods := slices.DeleteFunc(slices.Concat(p.cluster.others[node.Name], beside), func(other *corev1.Pod) bool {
-		// The scheduler keeps room for a nominated pod, unless its priority is lower.
-		return other.Spec.NodeName == "" && (p.spec.NodeName != "" || other.Status.NominatedNodeName == "" || p.priorityOf(other) < priority)
-	})
+	pods := p.rivals(node, p.neighbors(node, beside))
 	used := fit.NewOccupancy(pods...)
 	lacks, pressure := p.evaluate(node, used)
 	var a Answer
 	if len(lacks) > 0 {
-		after := p.cluster.removeTerminating(node, used)
+		after := p.awaitTerminating(node, used)
 		if lacks, _ = p.evaluate(node, used); len(lacks) > 0 {
 			a = p.preempt(node, used, pods, lacks)
 		}
@@ -106,11 +109,25 @@ func (p *Pod) Check(node *corev1.Node, beside ...*corev1.Pod) Answer {
 	return a
 }
 
-// removeTerminating removes the pods that will be gone, and returns when. A pod that is over a minute late stays.
-func (c *Cluster) removeTerminating(node *corev1.Node, used *fit.Occupancy) (gone time.Time) {
-	for _, pod := range c.others[node.Name] {
-		if at := pod.DeletionTimestamp; at != nil && c.now.Sub(at.Time) < time.Minute && used.Remove(pod) && at.After(gone) {
-			gone = at.Time
+// neighbors returns the pods that use room on a node. The scheduler keeps room for a nominated pod, unless its priority is lower.
+func (p *Pod) neighbors(node *corev1.Node, beside []*corev1.Pod) []*corev1.Pod {
+	priority, _ := p.cluster.admission.priority(p.spec)
+	return slices.DeleteFunc(slices.Concat(p.cluster.others[node.Name], beside), func(other *corev1.Pod) bool {
+		return other.Spec.NodeName == "" && (p.spec.NodeName != "" || other.Status.NominatedNodeName == "" || p.priorityOf(other) < priority)
+	})
+}
+
+// awaitTerminating removes terminating pods until there is room, and returns when. A pod that is over a minute late stays.
+func (p *Pod) awaitTerminating(node *corev1.Node, used *fit.Occupancy) (gone time.Time) {
+	pods := slices.DeleteFunc(slices.Clone(p.cluster.others[node.Name]), func(pod *corev1.Pod) bool {
+		return pod.DeletionTimestamp == nil || p.cluster.now.Sub(pod.DeletionTimestamp.Time) > time.Minute
+	})
+	slices.SortStableFunc(pods, func(a, b *corev1.Pod) int { return a.DeletionTimestamp.Compare(b.DeletionTimestamp.Time) })
+	for _, pod := range pods {
+		used.Remove(pod)
+		gone = pod.DeletionTimestamp.Time
+		if lacks, _ := p.evaluate(node, used); len(lacks) == 0 {
+			break
 		}
 	}
 	return gone
