@@ -46,10 +46,12 @@ type DaemonSet struct {
 // If a DaemonSet lacks its revisions, the current one is inferred from the pods. Template fields that the Go types lack
 // become annotations with the prefix "unknown-field/". [Cluster.Check] reports both. Do not write such objects to a cluster.
 func (c *Cluster) DaemonSets() []DaemonSet {
-	found, others := map[identity]DaemonSet{}, c.otherPods()
+	found, others, events := map[identity]DaemonSet{}, c.otherPods(), c.eventsOf()
 	for _, ds := range c.daemonSets {
 		id := identity{namespace: ds.Namespace, name: ds.Name}
-		found[id] = c.prepare(ds, others(ds))
+		prepared := c.prepare(ds, others(ds))
+		prepared.Objects.Events = events(ds)
+		found[id] = prepared
 	}
 	for _, e := range c.invalid {
 		if e.Kind == daemonSetKind {
@@ -66,7 +68,8 @@ func (c *Cluster) DaemonSets() []DaemonSet {
 	return sorted
 }
 
-// ObjectsOf returns the objects that a plan for ds needs. The Cluster does not have to contain ds.
+// ObjectsOf returns the objects that a plan for ds needs. The Cluster does not have to contain ds. Plans need no
+// events, so only [Cluster.DaemonSets] and [Cluster.Snapshot] add them.
 func (c *Cluster) ObjectsOf(ds *appsv1.DaemonSet) daemonset.Objects {
 	return c.objectsOf(ds, c.otherPods()(ds))
 }

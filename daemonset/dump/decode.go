@@ -37,7 +37,7 @@ func decodeObject(text []byte, h header) (object, error) {
 		normalizeJSON(&obj.Data)
 		obj.Data.Raw = bytes.ReplaceAll(obj.Data.Raw, []byte(`"creationTimestamp":"null"`), []byte(`"creationTimestamp":null`))
 	case *eventsv1.Event:
-		return coreEvent(obj), nil
+		return CoreEvent(obj), nil
 	}
 	return obj, nil
 }
@@ -97,7 +97,12 @@ func pathOf(value []byte, depth int, fails func(string) bool) string {
 	return ""
 }
 
-func coreEvent(e *eventsv1.Event) *corev1.Event {
+// CoreEvent converts an Event of the group events.k8s.io for daemonset.Objects.Events. The result shares memory with it.
+// Nil stays nil.
+func CoreEvent(e *eventsv1.Event) *corev1.Event {
+	if e == nil {
+		return nil
+	}
 	return &corev1.Event{
 		ObjectMeta: e.ObjectMeta, InvolvedObject: e.Regarding, Related: e.Related,
 		Type: e.Type, Reason: e.Reason, Action: e.Action, Message: e.Note,

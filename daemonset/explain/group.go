@@ -8,14 +8,16 @@ import (
 	"time"
 
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
+	"github.com/daemonplan/daemonplan/daemonset/status"
 )
 
-// Group contains the nodes with the same explanation, except for names, times and Finding.Has.
+// Group contains the nodes with the same explanation, except for names, times, problems and Finding.Has.
 type Group struct {
-	Explanation NodeExplanation `json:"story"` // of the first node
-	Nodes       []string        `json:"nodes"`
-	From        time.Time       `json:"from,omitzero"`  // the earliest Until of the nodes
-	Until       time.Time       `json:"until,omitzero"` // the latest Until of the nodes
+	Explanation NodeExplanation  `json:"story"` // of the first node
+	Nodes       []string         `json:"nodes"`
+	From        time.Time        `json:"from,omitzero"`      // the earliest Until of the nodes
+	Until       time.Time        `json:"until,omitzero"`     // the latest Until of the nodes
+	Problems    []status.Problem `json:"problems,omitempty"` // of all nodes
 }
 
 // Grouped combines equal explanations. Groups that the plan changes now are first, then those that wait, then complete
@@ -27,6 +29,7 @@ func Grouped(nodes []NodeExplanation) []Group {
 		g := Group{Explanation: equal[0], From: equal[0].Until, Until: equal[0].Until}
 		for i := range equal {
 			g.Nodes = append(g.Nodes, equal[i].Node)
+			g.Problems = append(g.Problems, equal[i].Problems...)
 			if until := equal[i].Until; until.Before(g.From) {
 				g.From = until
 			} else if until.After(g.Until) {

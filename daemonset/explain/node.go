@@ -1,12 +1,14 @@
 package explain
 
 import (
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
+	"github.com/daemonplan/daemonplan/daemonset/status"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
 	"github.com/daemonplan/daemonplan/placement"
 	"github.com/daemonplan/daemonplan/rollout"
@@ -24,6 +26,8 @@ type NodeExplanation struct {
 	Reason    daemonset.Reason   `json:"reason,omitempty"`  // of the actions, or why the node waits
 	Why       Meaning            `json:"why,omitzero"`      // explains Reason
 	Until     time.Time          `json:"until,omitzero"`    // when the wait ends by itself; zero if a change in the cluster must end it
+	// Problems are those that package status reports for the node.
+	Problems []status.Problem `json:"problems,omitempty"`
 }
 
 // Waits reports whether the plan does not change the node now, but the node is not complete.
@@ -47,8 +51,17 @@ type Action struct {
 }
 
 // Nodes explains all nodes of a plan, sorted by name. The plan must be the one for the snapshot.
+//
+// Plans of a Planner or a Driver have no node reports. Nodes then computes them, with the options that the plan shows and
+// the policy in the annotation. For other options, use [NodesWith].
 func Nodes(s daemonset.Snapshot, p daemonset.Plan) []NodeExplanation {
-	e := newExplainer(s, p)
+	return NodesWith(s, p, status.Options{})
+}
+
+// NodesWith is like [Nodes], with the deadline for problems and the options of the plan.
+func NodesWith(s daemonset.Snapshot, p daemonset.Plan, o status.Options) []NodeExplanation {
+	p = inspect.WithReports(s, p, o.Plan)
+	e := newExplainer(s, p, o)
 	nodes := make([]NodeExplanation, 0, len(p.Nodes))
 	for i := range p.Nodes {
 		nodes = append(nodes, e.node(&p.Nodes[i]))
@@ -56,13 +69,14 @@ func Nodes(s daemonset.Snapshot, p daemonset.Plan) []NodeExplanation {
 	return nodes
 }
 
-// Node explains one node of a plan. It returns false if the plan does not contain the node.
+// Node explains one node of a plan, as [Nodes] does. It returns false if there is no such node.
 func Node(s daemonset.Snapshot, p daemonset.Plan, name string) (NodeExplanation, bool) {
+	p = inspect.WithReports(s, p, daemonset.Options{})
 	report, ok := p.Node(name)
 	if !ok {
 		return NodeExplanation{}, false
 	}
-	return newExplainer(s, p).node(&report), true
+	return newExplainer(s, p, status.Options{}).node(&report), true
 }
 
 // AddedNode explains what a plan would say about the node if it were in the cluster. The node replaces an existing
@@ -84,6 +98,8 @@ func AddedNode(s daemonset.Snapshot, o daemonset.Options, node *corev1.Node) (No
 	}
 	explanation, _ := Node(s, plan, node.Name)
 	explanation.AddedNode = true
+	// A node that does not exist yet has not waited for its pod.
+	explanation.Problems = slices.DeleteFunc(explanation.Problems, func(p status.Problem) bool { return p.Cause == status.NotCreated })
 	return explanation, nil
 }
 
@@ -91,12 +107,17 @@ func AddedNode(s daemonset.Snapshot, o daemonset.Options, node *corev1.Node) (No
 type explainer struct {
 	inspect.Index
 	template corev1.PodSpec
-	actions  map[string][]Action // by node
+	actions  map[string][]Action         // by node
+	problems map[string][]status.Problem // by node
 	rollout  *daemonset.Rollout
 }
 
-func newExplainer(s daemonset.Snapshot, p daemonset.Plan) *explainer {
+func newExplainer(s daemonset.Snapshot, p daemonset.Plan, o status.Options) *explainer {
 	e := &explainer{Index: inspect.NewIndex(s, p), actions: map[string][]Action{}, rollout: p.Rollout}
+	e.problems = map[string][]status.Problem{}
+	for _, problem := range status.FromPlan(s, p, o).Problems {
+		e.problems[problem.Node] = append(e.problems[problem.Node], problem)
+	}
 	if ds := s.Objects.DaemonSet; ds != nil {
 		e.template = ds.Spec.Template.Spec
 	}
@@ -118,6 +139,7 @@ func (e *explainer) node(report *daemonset.NodeReport) NodeExplanation {
 		Reason:   report.Reason,
 		Why:      e.meaningOfWait(report.Reason),
 		Until:    report.Until,
+		Problems: e.problems[report.Name],
 	}
 	for _, f := range report.Placement.Findings {
 		explanation.Findings = append(explanation.Findings, OfFinding(f, &e.template, e.Nodes[report.Name]))

@@ -57,6 +57,9 @@ func healthText(h rollout.Health) string {
 func whyUnavailable(r daemonset.PodReport, pod *corev1.Pod) string {
 	ready := inspect.Condition(pod, corev1.PodReady)
 	_, waiting := inspect.WaitingContainer(pod, func(reason string) bool { return reason != "" })
+	if name, running := inspect.RunningInit(pod); name != "" {
+		waiting = running
+	}
 	switch {
 	case r.State == daemonset.Terminating:
 		return "grace period ends " + plain.Time(pod.DeletionTimestamp.Time)

@@ -33,8 +33,9 @@ func Remarks(p daemonset.Plan) []Remark {
 			add(string(daemonset.RevisionKind)+" "+c.Revision.Name, reason, "")
 		}
 	}
+	missing := missingNodes(p)
 	for _, d := range p.Deletes {
-		if _, exists := p.Node(d.Node); !exists {
+		if d.Reason == daemonset.NodeMissing || missing[d.Node] {
 			add(string(daemonset.PodKind)+" "+d.Pod.Name, d.Reason, "node "+d.Node)
 		}
 	}
@@ -46,4 +47,15 @@ func Remarks(p daemonset.Plan) []Remark {
 		add(string(w.Kind)+" "+w.Ref.Name, w.Reason, detail)
 	}
 	return remarks
+}
+
+// missingNodes returns the nodes that have pods, but do not exist. It needs no node reports.
+func missingNodes(p daemonset.Plan) map[string]bool {
+	missing := map[string]bool{}
+	for _, w := range p.Warnings {
+		if w.Reason == daemonset.PodOnMissingNode {
+			missing[w.Detail] = true
+		}
+	}
+	return missing
 }

@@ -2,11 +2,14 @@ package explain
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
+	"github.com/daemonplan/daemonplan/daemonset/status"
 )
 
 // Describe returns an explanation as text for people and golden files. Programs should read the fields.
@@ -37,6 +40,31 @@ func DescribeGroups(groups []Group, names int) string {
 		text.WriteString(d.String())
 	}
 	return text.String()
+}
+
+// DescribeCauses is like [DescribeGroups], but adds the faults of each group with their evidence and the next step. If nodes
+// have the same cause, it shows the first of them.
+func DescribeCauses(groups []Group, names int) string {
+	var lines plain.Lines
+	for i := range groups {
+		lines.WriteString(DescribeGroups(groups[i:i+1], names))
+		faults := slices.DeleteFunc(slices.Clone(groups[i].Problems), func(p status.Problem) bool { return p.Next == "" && len(p.Evidence) == 0 })
+		for _, equal := range inspect.GroupBy(faults, (*status.Problem).Label) {
+			var nodes []string
+			for j := range equal {
+				nodes = append(nodes, equal[j].Node)
+			}
+			cause := "cause: " + equal[0].Label()
+			if len(groups[i].Nodes) > 1 {
+				cause += " on " + plain.Nodes(slices.Compact(nodes), names)
+			}
+			lines.Add(1, cause)
+			for _, line := range equal[0].Lines() {
+				lines.Add(2, line)
+			}
+		}
+	}
+	return lines.String()
 }
 
 // DescribeRemarks returns each remark as a line of text.

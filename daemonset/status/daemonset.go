@@ -41,7 +41,8 @@ func FromDaemonSet(ds *appsv1.DaemonSet, completedRollout string) Report {
 	default:
 		r.Phase = Progressing
 	}
-	r.Activity, r.Message = e.activity(), e.message()
+	r.Activity = e.activity()
+	e.summarize()
 	return *r
 }
 

@@ -26,7 +26,7 @@ type Options struct {
 	// belongs to a rollout or to a repair. If it is empty, a rollout lasts until the current revision is as old as
 	// Deadline.
 	CompletedRollout string
-	// Plan contains the options with which FromSnapshot plans.
+	// Plan contains the options with which FromSnapshot plans. FromPlan needs them for a plan without node reports.
 	Plan daemonset.Options
 }
 
@@ -42,8 +42,13 @@ func FromSnapshot(s daemonset.Snapshot, o Options) (Report, error) {
 
 // FromPlan returns the report for a snapshot and its plan. It shares no memory with them, and does not depend on the
 // order of the objects. A missing DaemonSet counts as a new one.
+//
+// Plans of a Planner or a Driver have no node reports. FromPlan then computes them, with Options.Plan.
 func FromPlan(s daemonset.Snapshot, p daemonset.Plan, o Options) Report {
+	p = inspect.WithReports(s, p, o.Plan)
 	e := newEvaluation(s, p, o)
+	e.readEvents()
+	e.readWrites()
 	for i := range p.Nodes {
 		e.addNode(&p.Nodes[i])
 	}
@@ -53,11 +58,18 @@ func FromPlan(s daemonset.Snapshot, p daemonset.Plan, o Options) Report {
 			e.progresses = true
 		}
 	}
+	if c := &e.report.Counts; len(p.Nodes) == 0 && p.Reason == "" { // the snapshot is not that of the plan
+		e.incomplete = c.Desired - min(c.Desired, c.Updated, c.Available)
+		e.progresses = e.progresses || e.incomplete > 0
+	}
+	for i := range e.report.Problems {
+		e.report.Problems[i].Next = e.nextStep(&e.report.Problems[i])
+	}
 	e.sort()
 	e.report.Phase = cmp.Or(skippedPhase(p.Reason), e.withRollout(e.phase()))
 	e.report.Rollout = cloneRollout(p.Rollout)
 	e.report.Activity = e.activity()
-	e.report.Message = e.message()
+	e.summarize()
 	return e.report
 }
 
@@ -69,6 +81,8 @@ type evaluation struct {
 	options    Options
 	ds         *appsv1.DaemonSet
 	backoff    backoff.Entries // sorted
+	events     eventIndex
+	writes     writes
 	rollingOut bool
 	progresses bool // something changes now or later, without help
 	incomplete int  // number of nodes
@@ -151,7 +165,7 @@ func (e *evaluation) addNode(report *daemonset.NodeReport) {
 	case report.Exempt && !e.Changed[report.Name]:
 		c.Exempt++
 		return
-	case isComplete(report):
+	case e.isComplete(report):
 		c.Complete++
 		return
 	}
@@ -165,8 +179,12 @@ func (e *evaluation) addNode(report *daemonset.NodeReport) {
 }
 
 // isComplete reports whether a node needs no change. The status counts its first pod, so that pod must not be terminating.
-func isComplete(report *daemonset.NodeReport) bool {
-	return report.Reason == "" && isAvailable(report) && report.Pods[0].State != daemonset.Terminating
+func (e *evaluation) isComplete(report *daemonset.NodeReport) bool {
+	if report.Reason != "" || !isAvailable(report) || report.Pods[0].State == daemonset.Terminating {
+		return false
+	}
+	p, ok := e.problemOf(report, &report.Pods[0])
+	return !ok || p.Cause != CrashLoop
 }
 
 func isAvailable(report *daemonset.NodeReport) bool {

@@ -2,6 +2,7 @@ package status
 
 import (
 	"slices"
+	"time"
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
@@ -19,23 +20,22 @@ func (e *evaluation) isRollingOut() bool {
 		return completed != rolloutID(e.ds) || outdated && e.report.isRolledOut()
 	}
 	return outdated || e.plan.Reason == daemonset.RevisionCollision ||
-		e.report.ObservedGeneration < e.report.Generation || e.hasNewRevision()
+		e.report.ObservedGeneration < e.report.Generation || e.isRecent(e.revisionTime())
 }
 
-// hasNewRevision reports whether the plan makes a revision current, or the current revision is younger than the
-// deadline.
-func (e *evaluation) hasNewRevision() bool {
+// revisionTime returns when the current revision was created, or now if the plan makes it current. Zero means unknown.
+func (e *evaluation) revisionTime() time.Time {
 	for _, c := range e.plan.Revisions {
 		if c.Op != daemonset.DeleteRevision && !c.OnlyRecord() && c.Revision.Name == e.plan.Revision.Name {
-			return true
+			return e.snapshot.Now
 		}
 	}
 	for _, r := range e.snapshot.Objects.Revisions {
 		if r != nil && r.Namespace == e.ds.Namespace && r.Name == e.plan.Revision.Name {
-			return e.isRecent(r.CreationTimestamp.Time)
+			return r.CreationTimestamp.Time
 		}
 	}
-	return false
+	return time.Time{}
 }
 
 // skippedPhase returns the phase of a DaemonSet whose plan changes no pods for this reason. It is empty without a reason.

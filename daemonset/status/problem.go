@@ -13,24 +13,45 @@ import (
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
-// addProblems adds the problems of a node, and decides whether the node progresses. The replacement of a pod is progress,
-// unless pods on this node have failed for longer than the deadline.
+// addProblems adds the problems of a node, and decides whether the node progresses. A change is progress, unless it has been
+// refused or in vain for longer than the deadline.
 func (e *evaluation) addProblems(report *daemonset.NodeReport) {
-	keepsFailing := false
+	inVain := false
 	for i := range report.Pods {
-		if p, ok := e.problemOf(report, &report.Pods[i]); ok {
-			p = e.addProblem(p)
-			_, failedBefore := e.backoffOf(report.Name)
-			keepsFailing = keepsFailing || p.Cause == Failing && p.Overdue && failedBefore
-		}
+		inVain = e.addPodProblem(report, &report.Pods[i]) || inVain
+	}
+	if p, ok := e.writeProblem(report); ok {
+		inVain = e.addProblem(p).Overdue || inVain
 	}
 	if report.Reason == daemonset.Suspended {
 		e.report.Problems = append(e.report.Problems, suspendedProblem(report))
 	}
-	if !keepsFailing && (e.Changed[report.Name] || !report.Until.IsZero() ||
-		report.Reason == daemonset.BurstExceeded || report.Reason == daemonset.ShuttingDown) {
+	if !inVain && e.changesWithoutHelp(report) {
 		e.progresses = true
 	}
+}
+
+func (e *evaluation) changesWithoutHelp(report *daemonset.NodeReport) bool {
+	refused := e.writes.create.Cause != "" || e.writes.remove.Cause != ""
+	return e.Changed[report.Name] || e.needsPod(report) || !report.Until.IsZero() ||
+		report.Reason == daemonset.BurstExceeded && !refused || report.Reason == daemonset.ShuttingDown
+}
+
+// addPodProblem adds the problem of a pod, if it has one. It reports whether the fault has repeated beyond the deadline.
+func (e *evaluation) addPodProblem(node *daemonset.NodeReport, report *daemonset.PodReport) bool {
+	p, ok := e.problemOf(node, report)
+	if !ok {
+		return false
+	}
+	pod := e.Pods[report.Ref]
+	e.addEvidence(&p, pod)
+	if p.Cause != NoReadyTime {
+		e.addNodeState(&p, pod)
+	}
+	replaced := node.Placement.Decision.ShouldRun() && (p.Cause != StillTerminating || e.isRecent(p.Since))
+	repeats := replaced && e.addFailures(&p, pod) || p.Cause == Failing && e.inBackoff(node.Name, pod) ||
+		p.Cause == CrashLoop && report.Updated && !e.Changed[node.Name]
+	return e.addProblem(p).Overdue && repeats
 }
 
 // suspendedProblem returns the problem of a node on which the pod does not fit. It is overdue, because time does not help.
@@ -97,7 +118,7 @@ func jsonTime(t time.Time) time.Time {
 }
 
 // problemOf returns the problem of a pod. It returns false if the pod is available, or becomes available if it stays
-// ready.
+// ready, and is not in a crash loop.
 func (e *evaluation) problemOf(node *daemonset.NodeReport, report *daemonset.PodReport) (p Problem, ok bool) {
 	pod := e.Pods[report.Ref]
 	if pod == nil {
@@ -111,19 +132,16 @@ func (e *evaluation) problemOf(node *daemonset.NodeReport, report *daemonset.Pod
 		p.Cause, p.Since = Failing, e.failingSince(node.Name, pod)
 		p.Text = plain.Join(": ", pod.Status.Reason, pod.Status.Message)
 	case report.Health == rollout.Available:
-		return Problem{}, false
+		return e.crashesWhileReady(node.Name, pod)
 	case report.Health == rollout.Ready:
 		if ready := inspect.Condition(pod, corev1.PodReady); !ready.LastTransitionTime.IsZero() {
-			return Problem{}, false
+			return e.crashesWhileReady(node.Name, pod)
 		}
 		p.Cause, p.Text = NoReadyTime, "condition Ready has no lastTransitionTime"
-		return p, true
 	default:
 		p.Cause, p.Text = notReadyCause(pod)
 		p.Since, p.WasReady = notReadySince(pod), wasReady(pod)
-	}
-	if text := downText(e.Nodes[node.Name]); text != "" {
-		p.Cause, p.Text = NodeDown, text
+		e.addCrash(&p, pod)
 	}
 	return p, true
 }
@@ -163,7 +181,8 @@ func notReadyCause(pod *corev1.Pod) (Cause, string) {
 	}
 	if pod.Status.Phase != corev1.PodRunning {
 		_, waiting := inspect.WaitingContainer(pod, func(string) bool { return true })
-		return NotStarted, cmp.Or(plain.Join(": ", pod.Status.Reason, pod.Status.Message), waiting)
+		_, running := inspect.RunningInit(pod)
+		return NotStarted, cmp.Or(plain.Join(": ", pod.Status.Reason, pod.Status.Message), running, waiting)
 	}
 	return NotReady, conditionText(pod, corev1.PodReady)
 }
@@ -206,15 +225,29 @@ func notReadySince(pod *corev1.Pod) time.Time {
 
 // downText returns the Ready condition of a node as text. If the node is ready or has no such condition, the text is empty.
 func downText(node *corev1.Node) string {
-	if node == nil {
-		return ""
-	}
-	for _, c := range node.Status.Conditions {
-		if c.Type == corev1.NodeReady && c.Status != corev1.ConditionTrue {
-			return plain.Join(": ", "condition Ready of the node is "+string(c.Status), c.Reason)
-		}
+	if c, down := downCondition(node); down {
+		return plain.Join(": ", "condition Ready of the node is "+string(c.Status), c.Reason)
 	}
 	return ""
+}
+
+func downCondition(node *corev1.Node) (c corev1.NodeCondition, down bool) {
+	if node != nil {
+		for _, c := range node.Status.Conditions {
+			if c.Type == corev1.NodeReady && c.Status != corev1.ConditionTrue {
+				return c, true
+			}
+		}
+	}
+	return c, false
+}
+
+// earliest returns the earlier of two times. Zero means unknown.
+func earliest(a, b time.Time) time.Time {
+	if a.IsZero() || !b.IsZero() && b.Before(a) {
+		return b
+	}
+	return a
 }
 
 func latest(a, b time.Time) time.Time {

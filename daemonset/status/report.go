@@ -40,6 +40,11 @@ type Report struct {
 	Problems     []Problem     `json:"troubles,omitempty"`
 	Until        time.Time     `json:"until,omitzero"` // when the next change happens by itself; zero if it does not
 	Counts       Counts        `json:"counts"`
+	// MainCause says in a few words what the DaemonSet waits for, such as "CrashLoop (OOMKilled) on 2 nodes". It is for people,
+	// and fits into a table. It is empty if the DaemonSet is complete or progresses without a fault, unless no node is eligible.
+	MainCause string `json:"mainCause,omitempty"`
+	// Headline is like Message, but begins with the main fault, if there is one.
+	Headline string `json:"headline,omitempty"`
 	// Rollout is the account of the plan. It is nil without a rollout policy.
 	Rollout *daemonset.Rollout `json:"rollout,omitempty"`
 
@@ -68,7 +73,7 @@ type Cause string
 const (
 	NodeDown         Cause = "NodeDown"         // the node is not ready
 	StillTerminating Cause = "StillTerminating" // the pod is terminating
-	Failing          Cause = "Failing"          // the pod failed or succeeded
+	Failing          Cause = "Failing"          // the pod failed or succeeded, or one pod after the other does
 	Unscheduled      Cause = "Unscheduled"      // the pod is not scheduled yet
 	ImagePull        Cause = "ImagePull"        // the kubelet cannot pull an image
 	CrashLoop        Cause = "CrashLoop"        // a container ends again and again
@@ -78,9 +83,12 @@ const (
 	NoRoom           Cause = "NoRoom"           // the pod does not fit on the node, so there is none
 	NoReadyTime      Cause = "NoReadyTime"      // the Ready condition has no time, so the pod never becomes available
 	NodeNotFound     Cause = "NodeNotFound"     // the node does not exist
+	CreateRefused    Cause = "CreateRefused"    // an event shows that the API server refuses new pods
+	DeleteRefused    Cause = "DeleteRefused"    // an event shows that the API server refuses to delete pods
+	NotCreated       Cause = "NotCreated"       // the pod is missing for longer than the deadline, and no event says why
 )
 
-// Problem is a pod that prevents its node from being complete.
+// Problem is the diagnosis of a pod, or a missing pod, that prevents its node from being complete.
 type Problem struct {
 	Node     string    `json:"node"`          // empty if the pod has no node
 	Pod      string    `json:"pod,omitempty"` // empty if the node has no pod
@@ -90,6 +98,12 @@ type Problem struct {
 	Until    time.Time `json:"until,omitzero"`  // the deadline; zero if the problem is overdue from the start
 	Overdue  bool      `json:"over"`            // the deadline has passed
 	WasReady bool      `json:"again,omitempty"` // the pod was ready before, so the problem is not its start
+
+	// Reason refines the cause in one word, mostly one of Kubernetes, such as OOMKilled, FailedMount or PodSecurity. It can be empty.
+	Reason    string   `json:"reason,omitempty"`
+	Container string   `json:"container,omitempty"` // the container whose log can say more
+	Evidence  []string `json:"evidence,omitempty"`  // what objects and events show besides Text
+	Next      string   `json:"next,omitempty"`      // what the user can do; empty while the pod starts or stops normally
 }
 
 // Counts contains numbers of nodes or pods. The first seven are those in the status of the DaemonSet after the plan. Of

@@ -1,6 +1,7 @@
 package status
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -11,8 +12,31 @@ import (
 // Describe returns a report as text for people and golden files. Programs should read the fields. The text lists the
 // given number of problems; a negative number lists all.
 func Describe(r Report, problems int) string {
+	return describe(r, r.Message, problems, Problem.brief)
+}
+
+// DescribeCauses is like [Describe], but begins with the headline, and adds the evidence and the next step to each problem.
+func DescribeCauses(r Report, problems int) string {
+	return describe(r, cmp.Or(r.Headline, r.Message), problems, Problem.Lines)
+}
+
+func (p Problem) brief() []string { return []string{p.details()} }
+
+// Lines returns the problem as text for people. The evidence and the next step follow the first line, and are indented.
+func (p Problem) Lines() []string {
+	lines := []string{plain.Printable(p.details())}
+	for _, text := range p.Evidence {
+		lines = append(lines, "  evidence: "+plain.Printable(text))
+	}
+	if p.Next != "" {
+		lines = append(lines, "  next: "+plain.Printable(p.Next))
+	}
+	return lines
+}
+
+func describe(r Report, message string, problems int, linesOf func(Problem) []string) string {
 	var lines plain.Lines
-	lines.Add(0, fmt.Sprintf("%s (%s): %s", r.Phase, r.Activity, r.Message))
+	lines.Add(0, fmt.Sprintf("%s (%s): %s", r.Phase, r.Activity, message))
 	lines.Add(1, r.Counts.text())
 	for _, w := range r.Waits {
 		lines.Add(1, "waiting: "+w.text())
@@ -22,7 +46,9 @@ func Describe(r Report, problems int) string {
 			lines.Add(1, "and "+plain.Count(len(r.Problems)-i, "more problem"))
 			break
 		}
-		lines.Add(1, p.details())
+		for _, line := range linesOf(p) {
+			lines.Add(1, line)
+		}
 	}
 	return lines.String()
 }
@@ -95,7 +121,7 @@ func (p Problem) details() string {
 		text = "overdue: " + text
 	case p.Cause == StillTerminating:
 		text = "terminating: " + p.subject() + ", grace period ends " + plain.Time(p.Since)
-	case p.Cause == Failing:
+	case p.Cause == Failing, p.Cause == CreateRefused, p.Cause == DeleteRefused:
 		text = "failing: " + text
 	case p.WasReady || p.Cause == NodeDown:
 		text = "not ready: " + text
@@ -112,7 +138,7 @@ func (p Problem) details() string {
 }
 
 // message returns the report in one line.
-func (e *evaluation) message() string {
+func (e *evaluation) message(causes []string) string {
 	r, c := &e.report, &e.report.Counts
 	parts := []string{fmt.Sprintf("%d of %s updated, %d available", c.Updated, plain.Count(c.Desired, "node"), c.Available)}
 	add := func(count int, format string) {
@@ -129,7 +155,10 @@ func (e *evaluation) message() string {
 		add(c.Exempt, "the rollout policy leaves out %s")
 		add(c.Misscheduled, "misscheduled pods on %s")
 	case Progressing, Waiting, Stalled:
-		parts = append(parts, e.causes()...)
+		parts = append(parts, causes...)
+	}
+	if text := e.exclusions(); text != "" {
+		parts = append(parts, "no node is eligible: "+text)
 	}
 	parts = append(parts, e.warnings()...)
 	if r.ObservedGeneration < r.Generation {

@@ -12,8 +12,14 @@ import (
 )
 
 // TestRollouts runs the command in the line "# run:" of each dump. The output must match each "# want:", and no "# never:".
-func TestRollouts(t *testing.T) {
-	files, err := filepath.Glob("testdata/rollouts/*.yaml")
+func TestRollouts(t *testing.T) { runDumps(t, "testdata/rollouts/*.yaml") }
+
+// TestAnswers does the same for faults whose cause or outcome the answer must name.
+func TestAnswers(t *testing.T) { runDumps(t, "testdata/answers/*.yaml") }
+
+func runDumps(t *testing.T, pattern string) {
+	t.Helper()
+	files, err := filepath.Glob(pattern)
 	require.NoError(t, err)
 	require.NotEmpty(t, files)
 	for _, file := range files {

@@ -2,6 +2,8 @@
 package inspect
 
 import (
+	"slices"
+
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset"
@@ -84,4 +86,24 @@ func GroupBy[T any](items []T, key func(*T) string) [][]T {
 		groups[at] = append(groups[at], items[i])
 	}
 	return groups
+}
+
+// RunningInit returns the init container for which a pending pod waits, and a text about it. The results are empty if
+// there is none. A sidecar that has started does not count.
+func RunningInit(pod *corev1.Pod) (name, text string) {
+	for i := range pod.Status.InitContainerStatuses {
+		c := &pod.Status.InitContainerStatuses[i]
+		started := IsSidecar(pod, c.Name) && (c.Ready || c.Started != nil && *c.Started)
+		if c.State.Running != nil && !started && pod.Status.Phase == corev1.PodPending {
+			return c.Name, "init container " + c.Name + " has been running since " + plain.Time(c.State.Running.StartedAt.Time)
+		}
+	}
+	return "", ""
+}
+
+// IsSidecar reports whether an init container keeps running beside the other containers.
+func IsSidecar(pod *corev1.Pod, name string) bool {
+	return slices.ContainsFunc(pod.Spec.InitContainers, func(c corev1.Container) bool {
+		return c.Name == name && c.RestartPolicy != nil && *c.RestartPolicy == corev1.ContainerRestartPolicyAlways
+	})
 }

@@ -5,9 +5,11 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/explain"
+	"github.com/daemonplan/daemonplan/daemonset/status"
 	corev1 "k8s.io/api/core/v1"
 )
 
@@ -15,6 +17,7 @@ import (
 type explainView struct {
 	*run
 	added    []*corev1.Node // from the flag -node
+	deadline time.Duration
 	maxNames int
 	missing  []string // requested nodes that are not in the dump
 }
@@ -24,9 +27,13 @@ func runExplain(r *run, args []string) error {
 	var nodeFile string
 	r.acceptsNodes = true
 	r.fileVar(&nodeFile, "node")
+	r.durationVar(&v.deadline, "deadline", status.DefaultDeadline)
 	r.IntVar(&v.maxNames, "names", 5, "")
 	if err := r.parse(args); err != nil {
 		return err
+	}
+	if v.deadline <= 0 {
+		return fmt.Errorf("-deadline is %s; want more than 0", v.deadline)
 	}
 	if nodeFile != "" && !v.readNodes(nodeFile) {
 		return nil
@@ -58,22 +65,24 @@ func (v *explainView) text(p planned) string {
 		rollout = "rollout: " + p.plan.Rollout.String() + "\n"
 	}
 	if v.explainsAll() {
-		return rollout + explain.DescribeRemarks(explain.Remarks(p.plan)) + explain.DescribeGroups(explain.Grouped(nodes), v.maxNames)
+		return rollout + explain.DescribeRemarks(explain.Remarks(p.plan)) + explain.DescribeCauses(explain.Grouped(nodes), v.maxNames)
 	}
-	return rollout + strings.Join(each(nodes, explain.Describe), "")
+	return rollout + strings.Join(each(nodes, func(n explain.NodeExplanation) string {
+		return explain.DescribeCauses(explain.Grouped([]explain.NodeExplanation{n}), v.maxNames)
+	}), "")
 }
 
 func (v *explainView) explainsAll() bool { return len(v.nodes) == 0 && len(v.added) == 0 }
 
 func (v *explainView) explain(p planned) []explain.NodeExplanation {
+	all := explain.NodesWith(p.snapshot, p.plan, status.Options{Deadline: v.deadline, Plan: v.options()})
 	if v.explainsAll() {
-		return explain.Nodes(p.snapshot, p.plan)
+		return all
 	}
 	var nodes []explain.NodeExplanation
 	for _, name := range v.nodes {
-		node, ok := explain.Node(p.snapshot, p.plan, name)
-		if ok {
-			nodes = append(nodes, node)
+		if i := slices.IndexFunc(all, func(n explain.NodeExplanation) bool { return n.Node == name }); i >= 0 {
+			nodes = append(nodes, all[i])
 		} else if !slices.Contains(v.missing, name) {
 			v.missing = append(v.missing, name)
 			v.report(fmt.Errorf("the dump has no node %s; -node FILE explains a node that does not exist yet", name))

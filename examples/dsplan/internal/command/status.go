@@ -40,7 +40,7 @@ func runStatus(r *run, args []string) error {
 
 func (v *statusView) text(p planned) string {
 	report := v.assess(p)
-	text := status.Describe(report, v.maxProblems)
+	text := status.DescribeCauses(report, v.maxProblems)
 	if r := report.Rollout; r != nil && (report.Phase != status.Complete || len(r.LeftOut) > 0) {
 		text += "  rollout: " + r.String() + "\n"
 	}

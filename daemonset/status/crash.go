@@ -1,0 +1,124 @@
+package status
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
+	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
+)
+
+// By default, the kubelet of Kubernetes v1.37.2 doubles the delay between restarts, and forgets it after a stable run.
+const (
+	firstRestartDelay = 10 * time.Second
+	maxRestartDelay   = 5 * time.Minute
+	stableRun         = 10 * time.Minute
+)
+
+// crash is the last end of a container that should run.
+type crash struct {
+	*corev1.ContainerStatus
+	end *corev1.ContainerStateTerminated
+	run time.Duration // zero if it is unknown, or if the container did not start
+}
+
+// lastCrash returns the container that has not recovered from its last end. Of several, it has the most restarts.
+func lastCrash(pod *corev1.Pod, now time.Time) (found crash, ok bool) {
+	for kind, list := range [...][]corev1.ContainerStatus{pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses} {
+		for i := range list {
+			c := crash{ContainerStatus: &list[i], end: cmp.Or(list[i].State.Terminated, list[i].LastTerminationState.Terminated)}
+			if c.end == nil || kind == 0 && c.end.ExitCode == 0 && !inspect.IsSidecar(pod, c.Name) {
+				continue
+			}
+			if c.end.StartedAt.Unix() > 0 {
+				c.run = min(max(0, c.end.FinishedAt.Sub(c.end.StartedAt.Time)), stableRun)
+			}
+			if !c.recovered(now) && (!ok || c.RestartCount > found.RestartCount) {
+				found, ok = c, true
+			}
+		}
+	}
+	return found, ok
+}
+
+// recovered reports whether the container runs much longer than the last time, or waits for something else than a restart.
+func (c crash) recovered(now time.Time) bool {
+	if w := c.State.Waiting; w != nil {
+		return causeOf(w.Reason) == "" && w.Reason != "RestartingAllContainers" || causeOf(w.Reason) == ImagePull
+	}
+	return c.State.Running != nil && now.Sub(c.State.Running.StartedAt.Time) > min(2*c.run+2*time.Minute, stableRun)
+}
+
+// loopSince estimates when a crash loop began, from the time that its restarts took. It is zero if there is no loop.
+func (c crash) loopSince(created time.Time) time.Time {
+	ended := c.end.FinishedAt.Time
+	if c.RestartCount < minSeries || c.run >= stableRun || ended.IsZero() {
+		return time.Time{}
+	}
+	// Rare restarts can be months old. The delay then shows how many belong to this loop.
+	limit := maxRestartDelay
+	if ended.Sub(created)/time.Duration(c.RestartCount) > stableRun+maxRestartDelay {
+		limit = c.delay()
+	}
+	restarts, since, delay := int32(1), ended.Add(-c.run), firstRestartDelay // the first restart has no delay
+	for ; restarts < c.RestartCount && delay < min(limit, maxRestartDelay); restarts, delay = restarts+1, 2*delay {
+		since = since.Add(-delay - c.run)
+	}
+	if limit >= maxRestartDelay {
+		since = since.Add(-time.Duration(min(c.RestartCount-restarts, 1e6)) * (maxRestartDelay + c.run))
+	} else if restarts < minSeries {
+		return time.Time{}
+	}
+	return latest(since, created)
+}
+
+// delay returns the last delay before a restart. If that is unknown, it returns the longest one.
+func (c crash) delay() time.Duration {
+	switch before := c.LastTerminationState.Terminated; {
+	case c.State.Running != nil:
+		return c.State.Running.StartedAt.Sub(c.end.FinishedAt.Time)
+	case c.State.Terminated != nil && before != nil:
+		return c.end.FinishedAt.Sub(before.FinishedAt.Time) - c.run
+	case c.State.Waiting != nil:
+		text, _, _ := strings.Cut(strings.TrimPrefix(c.State.Waiting.Message, "back-off "), " ")
+		if d, err := time.ParseDuration(text); err == nil {
+			return d
+		}
+	}
+	return maxRestartDelay
+}
+
+func (c crash) text() string {
+	return plain.Join(": ", fmt.Sprintf("container %s ended with exit code %d at %s, and has %s",
+		c.Name, c.end.ExitCode, plain.Time(c.end.FinishedAt.Time), plain.Count(int(c.RestartCount), "restart")), c.end.Reason, oneLine(c.end.Message))
+}
+
+// addCrash adds the last end of a container. A crash loop becomes the cause, even if the container runs at this time.
+func (e *evaluation) addCrash(p *Problem, pod *corev1.Pod) {
+	c, ok := lastCrash(pod, e.snapshot.Now)
+	if !ok || p.Cause == ImagePull {
+		return
+	}
+	since := c.loopSince(pod.CreationTimestamp.Time)
+	p.Container, p.Since = c.Name, earliest(p.Since, since)
+	again := c.State.Terminated != nil && c.RestartCount > 0 && c.run < stableRun
+	if (again || !since.IsZero()) && p.Cause != CrashLoop && p.Cause != BadConfig {
+		p.Cause, p.Text = CrashLoop, c.text()
+	} else {
+		p.Evidence = append(p.Evidence, c.text())
+	}
+	if c.end.Reason != "Error" && c.end.Reason != "Completed" {
+		p.Reason = plain.Clip(c.end.Reason)
+	}
+}
+
+// crashesWhileReady returns the problem of a ready pod whose crash loop has lasted beyond the deadline.
+func (e *evaluation) crashesWhileReady(node string, pod *corev1.Pod) (Problem, bool) {
+	p := Problem{Node: node, Pod: pod.Name, WasReady: true}
+	e.addCrash(&p, pod)
+	return p, !p.Since.IsZero() && !e.isRecent(p.Since)
+}

@@ -1,0 +1,160 @@
+package status
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
+	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
+)
+
+// addEvidence adds what the pod and its events say about the cause. Events that do not fit the state of the pod are superseded.
+func (e *evaluation) addEvidence(p *Problem, pod *corev1.Pod) {
+	var ever time.Time
+	switch p.Cause {
+	case Unscheduled:
+		e.addScheduling(p, pod)
+	case ImagePull:
+		p.Reason, _ = inspect.WaitingContainer(pod, func(reason string) bool { return causeOf(reason) == ImagePull })
+		e.cite(p, pod, ever, "Failed pull image", "InspectFailed")
+		e.cite(p, pod, ever, "FailedToRetrieveImagePullSecret")
+	case BadConfig:
+		p.Reason, _ = inspect.WaitingContainer(pod, func(reason string) bool { return causeOf(reason) == BadConfig })
+	case CrashLoop:
+		since := latest(p.Since.Add(-time.Minute), notReadySince(pod).Add(-stableRun))
+		e.cite(p, pod, since, "Unhealthy Liveness probe", "Unhealthy Startup probe", "FailedPostStartHook")
+	case NotStarted, NotReady:
+		e.addStart(p, pod)
+	case StillTerminating:
+		e.cite(p, pod, ever, "FailedKillPod", "FailedPreStopHook", "ExceededGracePeriod")
+		if len(pod.Finalizers) > 0 && !p.Since.After(e.snapshot.Now) {
+			p.note("Finalizers", "the pod has the finalizers "+strings.Join(pod.Finalizers, ", "))
+		}
+	case Failing:
+		p.Reason = plain.Clip(pod.Status.Reason)
+		if c, ok := lastCrash(pod, e.snapshot.Now); ok {
+			p.note(plain.Clip(c.end.Reason), c.text())
+		}
+	case NodeDown, NoRoom, NoReadyTime, NodeNotFound, CreateRefused, DeleteRefused, NotCreated:
+	}
+}
+
+// note adds evidence. The first reason stays.
+func (p *Problem) note(reason, evidence string) {
+	p.Reason, p.Evidence = cmp.Or(p.Reason, reason), append(p.Evidence, oneLine(evidence))
+}
+
+func (e *evaluation) addScheduling(p *Problem, pod *corev1.Pod) {
+	for _, gate := range pod.Spec.SchedulingGates {
+		p.note(corev1.PodReasonSchedulingGated, "the pod has the scheduling gate "+gate.Name)
+	}
+	e.addSelectors(p, pod)
+	if pod.Status.NominatedNodeName != "" {
+		p.note("", "the scheduler has nominated the node, and may wait for preempted pods to terminate")
+	}
+	c := inspect.Condition(pod, corev1.PodScheduled)
+	p.Reason = cmp.Or(p.Reason, plain.Clip(c.Reason))
+	if c.Message == "" {
+		e.cite(p, pod, time.Time{}, "FailedScheduling")
+	}
+	if p.Reason == "" && c.Type == "" && !e.isRecent(p.Since) {
+		p.note("NoScheduler", "the scheduler "+cmp.Or(pod.Spec.SchedulerName, corev1.DefaultSchedulerName)+" has not reported on the pod")
+	}
+}
+
+// addSelectors names the node selectors that the template lacks, and that the node does not match.
+func (e *evaluation) addSelectors(p *Problem, pod *corev1.Pod) {
+	node := e.Nodes[p.Node]
+	report, _ := e.plan.Node(p.Node)
+	if node == nil || slices.ContainsFunc(report.Pods, func(r daemonset.PodReport) bool { return r.Ref.Name == pod.Name && !r.Updated }) {
+		return
+	}
+	source := "the namespace or a webhook"
+	if class := pod.Spec.RuntimeClassName; class != nil {
+		source = "the RuntimeClass " + *class + ", " + source
+	}
+	for _, key := range slices.Sorted(maps.Keys(pod.Spec.NodeSelector)) {
+		_, inTemplate := e.ds.Spec.Template.Spec.NodeSelector[key]
+		if value, ok := node.Labels[key]; !inTemplate && (!ok || value != pod.Spec.NodeSelector[key]) {
+			p.note("AddedNodeSelector", source+" added the node selector "+key+"="+pod.Spec.NodeSelector[key]+", which the node does not match")
+		}
+	}
+}
+
+// addStart finds the step at which a pod stands: its volumes and sandbox, an init container, a probe or a readiness gate.
+func (e *evaluation) addStart(p *Problem, pod *corev1.Pod) {
+	initName, _ := inspect.RunningInit(pod)
+	waiting, _ := inspect.WaitingContainer(pod, func(string) bool { return true })
+	if initName == "" && (p.Cause == NotStarted || waiting != "") {
+		e.addSetup(p, pod)
+		return
+	}
+	name, started := unreadyContainer(pod)
+	p.Container = cmp.Or(initName, name, p.Container)
+	if name != "" || len(pod.Status.ContainerStatuses) == 0 {
+		e.cite(p, pod, latest(started, p.Since.Add(-maxRestartDelay)), "Unhealthy")
+	}
+	if initName != "" && !e.isRecent(p.Since) {
+		p.Reason = cmp.Or(p.Reason, "ContainersNotInitialized")
+	}
+	for _, gate := range pod.Spec.ReadinessGates {
+		if c := inspect.Condition(pod, gate.ConditionType); name == "" && c.Status != corev1.ConditionTrue {
+			p.note("ReadinessGatesNotReady", plain.Join(": ", "the readiness gate "+string(gate.ConditionType)+" is not true", c.Reason, c.Message))
+		}
+	}
+}
+
+// addSetup cites the last event of the steps before a container starts, unless a later step has succeeded.
+func (e *evaluation) addSetup(p *Problem, pod *corev1.Pod) {
+	var since time.Time
+	if v, ok := e.podEvent(pod, since, "Pulled", "Created", "Started"); ok {
+		since = v.last.Add(time.Nanosecond)
+	}
+	if inspect.Condition(pod, corev1.PodReadyToStartContainers).Status == corev1.ConditionTrue {
+		e.cite(p, pod, since, "Pulling", "Failed")
+		return
+	}
+	e.cite(p, pod, since, "Pulling", "Failed", "FailedCreatePodSandBox", "FailedPodSandBoxStatus", "NetworkNotReady",
+		"FailedMount", "FailedAttachVolume", "FailedMapVolume", "FailedMountOnFilesystemMismatch", "VolumePermissionChangeInProgress",
+		"FailedCreatePodContainer", "FailedPrepareDynamicResources", "FailedNodeDeclaredFeaturesCheck", "FailedSync", "FailedValidation")
+	if p.Reason == "FailedMount" && !strings.Contains(p.Evidence[len(p.Evidence)-1], "MountVolume.") { // only a timeout
+		e.cite(p, pod, since, "FailedMount MountVolume.", "FailedAttachVolume", "FailedMapVolume")
+	}
+}
+
+// unreadyContainer returns the first container that runs, but is not ready.
+func unreadyContainer(pod *corev1.Pod) (name string, started time.Time) {
+	for _, c := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
+		if c.State.Running != nil && !c.Ready {
+			return c.Name, c.State.Running.StartedAt.Time
+		}
+	}
+	return "", time.Time{}
+}
+
+// addNodeState makes a node that is down the cause. A node that only lacks its pod network cannot stop a pod in the host network.
+func (e *evaluation) addNodeState(p *Problem, pod *corev1.Pod) {
+	c, down := downCondition(e.Nodes[p.Node])
+	switch {
+	case !down:
+	case pod.Spec.HostNetwork && c.Status == corev1.ConditionFalse && lacksNetwork(c.Reason+c.Message):
+		p.note("", "if this pod provides the pod network, it is why the node is not ready: "+c.Message)
+	default:
+		*p = Problem{Node: p.Node, Pod: p.Pod, Since: p.Since, WasReady: p.WasReady, Cause: NodeDown, Text: downText(e.Nodes[p.Node])}
+		if c.Message != "" {
+			p.note("", c.Message)
+		}
+	}
+}
+
+func lacksNetwork(message string) bool {
+	message = strings.ToLower(message)
+	return (strings.Contains(message, "network") || strings.Contains(message, "cni")) &&
+		!strings.Contains(message, "runtime is down") && !strings.Contains(message, "pleg")
+}

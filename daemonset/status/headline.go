@@ -1,0 +1,105 @@
+package status
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
+	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
+	"github.com/daemonplan/daemonplan/placement"
+	"github.com/daemonplan/daemonplan/rollout"
+)
+
+// Label returns the cause and its reason, such as "CrashLoop (OOMKilled)".
+func (p Problem) Label() string {
+	if p.Reason == "" {
+		return string(p.Cause)
+	}
+	return string(p.Cause) + " (" + p.Reason + ")"
+}
+
+// summarize sets the message, the main cause and the headline.
+func (e *evaluation) summarize() {
+	r := &e.report
+	r.Message = e.message(e.causes())
+	r.Headline = r.Message
+	causes := slices.DeleteFunc([]string{e.rolloutCause(), e.mainProblem()}, func(s string) bool { return s == "" })
+	switch {
+	case len(causes) > 0 && r.Phase != Complete && r.Phase != Terminating:
+		r.MainCause = strings.Join(causes, ", ")
+		if r.Phase == Stalled {
+			r.Headline = e.message(nil)
+		}
+		r.Headline = r.MainCause + "; " + r.Headline
+	case e.plan.Reason != "":
+		r.MainCause = string(e.plan.Reason)
+	case e.exclusions() != "":
+		r.MainCause = string(daemonset.NoEligibleNodes)
+	case r.Phase != Progressing && len(r.Waits) > 0:
+		r.MainCause = string(r.Waits[0].Reason) + " on " + plain.Count(r.Waits[0].Nodes, "node")
+	}
+}
+
+// rolloutCause returns the phase of a rollout that a user must continue or correct.
+func (e *evaluation) rolloutCause() string {
+	if r := e.plan.Rollout; r != nil && (r.Stalled || r.Phase == rollout.AwaitingApproval) {
+		return string(r.Phase)
+	}
+	return ""
+}
+
+// mainProblem returns the fault that most nodes have. Overdue faults take precedence, and then those on eligible nodes.
+func (e *evaluation) mainProblem() string {
+	faults := slices.DeleteFunc(slices.Clone(e.report.Problems), func(p Problem) bool { return p.Next == "" || p.Node == "" })
+	faults = prefer(faults, func(p Problem) bool { return p.Overdue })
+	faults = prefer(faults, func(p Problem) bool {
+		report, _ := e.plan.Node(p.Node)
+		return report.Placement.Decision.ShouldRun()
+	})
+	if len(faults) == 0 {
+		if r := e.plan.Rollout; r != nil && len(r.NeedHelp) > 0 {
+			return "the rollout waits for the repair of " + plain.Nodes(r.NeedHelp, 1)
+		}
+		return ""
+	}
+	most, nodes := largestFirst(inspect.GroupBy(faults, (*Problem).Label))[0], map[string]bool{}
+	for i := range most {
+		nodes[most[i].Node] = true
+	}
+	if len(nodes) == 1 {
+		return most[0].Label() + " on node " + most[0].Node
+	}
+	return most[0].Label() + " on " + plain.Count(len(nodes), "node")
+}
+
+// prefer removes the problems that do not match, unless none matches.
+func prefer(problems []Problem, matches func(Problem) bool) []Problem {
+	if !slices.ContainsFunc(problems, matches) {
+		return problems
+	}
+	return slices.DeleteFunc(problems, func(p Problem) bool { return !matches(p) })
+}
+
+func largestFirst[T any](groups [][]T) [][]T {
+	slices.SortStableFunc(groups, func(a, b []T) int { return cmp.Compare(len(b), len(a)) })
+	return groups
+}
+
+// exclusions says what excludes the most nodes. It is empty if a node is eligible.
+func (e *evaluation) exclusions() string {
+	if e.report.Counts.Desired > 0 || e.plan.Reason != "" {
+		return ""
+	}
+	var findings []placement.Finding
+	for i := range e.plan.Nodes {
+		findings = append(findings, e.plan.Nodes[i].Placement.Findings...)
+	}
+	groups := largestFirst(inspect.GroupBy(findings, func(f *placement.Finding) string { return f.Field + " " + f.Taint.ToString() }))
+	var texts []string
+	for _, g := range groups[:min(len(groups), 3)] {
+		texts = append(texts, string(g[0].Code)+" on "+plain.Count(len(g), "node")+" ("+plain.Clip(cmp.Or(g[0].Detail, g[0].Taint.ToString()))+")")
+	}
+	return strings.Join(texts, ", ")
+}

@@ -1,0 +1,98 @@
+package status
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+)
+
+// nextStep says what the user can do. It is empty while a pod starts or stops normally. A command comes last, so that users
+// can copy it.
+func (e *evaluation) nextStep(p *Problem) string {
+	normal := slices.Contains([]Cause{Unscheduled, NotStarted, NotReady, StillTerminating}, p.Cause) &&
+		slices.Contains([]string{"", "Unhealthy", "ReadinessGatesNotReady", "Finalizers"}, p.Reason)
+	if normal && !p.Overdue {
+		return ""
+	}
+	namespace, container := "--namespace "+e.ds.Namespace, " --all-containers"
+	if p.Container != "" {
+		container = " --container " + p.Container
+	}
+	advice, command, _ := strings.Cut(cmp.Or(p.Next, reasonAdvice(p.Reason), causeAdvice(p.Cause)), "$")
+	switch command {
+	case "log":
+		return advice + "kubectl logs " + namespace + " " + p.Pod + container
+	case "previous":
+		return advice + "kubectl logs --previous " + namespace + " " + p.Pod + container
+	case "pod":
+		return advice + "kubectl describe pod " + namespace + " " + p.Pod
+	case "node":
+		return advice + "kubectl describe node " + p.Node
+	case "events":
+		return advice + "kubectl get events " + namespace + " --field-selector involvedObject.name=" + e.ds.Name
+	}
+	return advice
+}
+
+func causeAdvice(cause Cause) string {
+	return map[Cause]string{
+		NodeDown:         "Repair the node, or delete it if it no longer exists. See its conditions: $node",
+		StillTerminating: "Check the kubelet and the container runtime of the node. See the events: $pod",
+		Failing:          "Correct the pod template or the node, so that the next pod does not fail. See the node: $node",
+		Unscheduled:      "Free what the pod needs on the node, request less, or give the pod a higher priority. See the node: $node",
+		ImagePull:        "Check the image name, the pull secrets, and whether the node can reach the registry.",
+		CrashLoop:        "Read why the container ended: $previous",
+		BadConfig:        "Correct the pod template, or create the object that the error names.",
+		NotStarted:       "Read the events of the pod: $pod",
+		NotReady:         "Check the readiness probe, and read the log: $log",
+		NoRoom:           "Free what the pod needs on the node, or request less. See the node: $node",
+		NoReadyTime:      "Delete the pod, and find the program that wrote its status.",
+		NodeNotFound:     "Garbage collection deletes the pod. If it stays, check its finalizers.",
+		NotCreated:       "Check that the controller runs, and look for FailedCreate: $events",
+	}[cause]
+}
+
+func reasonAdvice(reason string) string {
+	switch reason {
+	case "OOMKilled":
+		return "Raise the memory limit of the container, or reduce its use of memory."
+	case "Unhealthy":
+		return "Check the probe and its time limits, and read the log: $log"
+	case "ContainersNotInitialized":
+		return "Read what the init container waits for: $log"
+	case "FailedMount", "FailedAttachVolume", "FailedMapVolume":
+		return "Provide what the volume needs, or correct the volume in the pod template."
+	case "FailedCreatePodSandBox", "FailedPodSandBoxStatus", "NetworkNotReady":
+		return "Check the container runtime and the network plugin of the node, and the RuntimeClass of the pod."
+	case "SchedulingGated", "ReadinessGatesNotReady":
+		return "Check the controller that is responsible for the gate."
+	case "Finalizers":
+		return "Check the controller that must remove the finalizer."
+	case "AddedNodeSelector":
+		return "Add the same node selector to the pod template, label the node, or remove the selector at its source."
+	case "NoScheduler", "SchedulerError":
+		return "Check schedulerName in the pod template, and that this scheduler works."
+	case "DiskPressure", "PIDPressure":
+		return "End the pressure on the node. Until then, its kubelet admits only critical pods. See the node: $node"
+	}
+	return ""
+}
+
+// refuser returns which check of the API server an error comes from, and the next step.
+func refuser(message string) (reason, next string) {
+	for _, r := range [...]struct{ part, reason, next string }{
+		{"webhook", "Webhook", "Check that the admission webhook runs, and follow its rules."},
+		{"AdmissionPolicy", "AdmissionPolicy", "Follow the admission policy, or exempt the DaemonSet from it."},
+		{"violates PodSecurity", "PodSecurity", "Change the pod template, or the label pod-security.kubernetes.io/enforce of the namespace."},
+		{"service account", "ServiceAccount", "Create the service account, or correct serviceAccountName in the pod template."},
+		{"PriorityClass with", "PriorityClass", "Create the PriorityClass, or correct priorityClassName in the pod template."},
+		{"RuntimeClass", "RuntimeClass", "Create the RuntimeClass, or make the pod template agree with it."},
+		{" quota", "ResourceQuota", "Raise the quota of the namespace, or set requests and limits that it allows."},
+		{" usage per ", "LimitRange", "Set requests and limits that the LimitRange of the namespace allows."},
+	} {
+		if strings.Contains(message, r.part) {
+			return r.reason, r.next
+		}
+	}
+	return "", "Correct what the error names. The controller then tries again."
+}
