@@ -1,7 +1,6 @@
 package explain
 
 import (
-	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -98,8 +97,6 @@ func AddedNode(s daemonset.Snapshot, o daemonset.Options, node *corev1.Node) (No
 	}
 	explanation, _ := Node(s, plan, node.Name)
 	explanation.AddedNode = true
-	// A node that does not exist yet has not waited for its pod.
-	explanation.Problems = slices.DeleteFunc(explanation.Problems, func(p status.Problem) bool { return p.Cause == status.NotCreated })
 	return explanation, nil
 }
 

@@ -157,7 +157,7 @@ func (e *evaluation) message(causes []string) string {
 	case Progressing, Waiting, Stalled:
 		parts = append(parts, causes...)
 	}
-	if text := e.exclusions(); text != "" {
+	if text := e.exclusions(); text != "" && r.Phase == Complete {
 		parts = append(parts, "no node is eligible: "+text)
 	}
 	parts = append(parts, e.warnings()...)
