@@ -1,6 +1,7 @@
 package rollout
 
 import (
+	"maps"
 	"slices"
 	"time"
 )
@@ -19,9 +20,9 @@ func (t *Totals) Await(in *Input, r Record, starting []string) Record {
 		return r
 	}
 	r.Awaited = map[string]time.Time{}
-	for name, since := range before {
+	for _, name := range slices.Sorted(maps.Keys(before)) {
 		if t.withoutPod.set[name] || slices.Contains(starting, name) {
-			r.Awaited[name] = since
+			r.Awaited[name] = before[name]
 		}
 	}
 	if len(r.Awaited) > 0 || !in.Now.Before(r.LastAwaited.Add(limit.Deadline)) {

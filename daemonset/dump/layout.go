@@ -102,15 +102,20 @@ func (in input) hasObjects(text []byte) bool {
 	if isUTF16(text) {
 		text = yamltext.Normalize(text)
 	}
-	has := func(word string) bool { return bytes.Contains(text, []byte(word)) }
 	switch {
-	case strings.Contains(in.path, "/templates/") && has("{{") && !has("# Source: ") && !has("resourceVersion"):
-		return false // Helm has not rendered it
+	case in.isUnrendered(text):
+		return false
 	case in.mustHaveObjects() || impliedBy(in.path).kind == eventKind:
 		return true
 	}
-	return has("apiVersion") && (neededKind.Match(text) || listItems.Match(text) && !kindOfList.Match(text)) || // or it is cut off
+	return bytes.Contains(text, []byte("apiVersion")) && (neededKind.Match(text) || listItems.Match(text) && !kindOfList.Match(text)) || // or it is cut off
 		len(text) <= maxTyped && typedHeader.Match(text)
+}
+
+// isUnrendered reports whether the file is a template of a Helm chart.
+func (in input) isUnrendered(text []byte) bool {
+	has := func(word string) bool { return bytes.Contains(text, []byte(word)) }
+	return strings.Contains(in.path, "/templates/") && has("{{") && !has("# Source: ") && !has("resourceVersion")
 }
 
 // The support-bundle-kit of Rancher writes the string "null" both for null and for an empty string.

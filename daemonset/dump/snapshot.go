@@ -64,7 +64,8 @@ func listKeys(list []DaemonSet) string {
 // Times that can lie in the future, such as a deletionTimestamp, do not count.
 func (c *Cluster) Time() time.Time {
 	var last latestTime
-	for _, e := range c.known {
+	for _, id := range c.identities() {
+		e := c.known[id]
 		last.add(e.object.GetCreationTimestamp())
 		switch obj := e.object.(type) {
 		case *corev1.Node:
