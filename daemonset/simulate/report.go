@@ -32,7 +32,7 @@ func outcomeDetail(r Result) string {
 	case waiting > 0:
 		return ", but pods remain on " + count(waiting, "ineligible node")
 	case r.Outcome == Stalled || r.Outcome == RolledBack:
-		return ", but the update failed on nodes that are gone or no longer eligible"
+		return ", but the update failed on nodes that are deleted or no longer eligible"
 	}
 	return ", but more changes were due"
 }

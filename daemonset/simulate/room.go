@@ -72,7 +72,7 @@ func (s *simulation) bind(p *pod) bool {
 }
 
 // admit hands a pod to the kubelet.
-func (s *simulation) admit(p *pod, verdict capacity.Verdict) bool {
+func (s *simulation) admit(p *pod, verdict capacity.Result) bool {
 	n := p.node
 	if !p.bound() {
 		s.update(p, func(obj *corev1.Pod) { obj.Spec.NodeName = n.obj.Name })

@@ -12,24 +12,24 @@ import (
 	"github.com/daemonplan/daemonplan/placement/fit"
 )
 
-// Verdict says what happens to a pod on a node.
-type Verdict int
+// Result says what happens to a pod on a node.
+type Result int
 
-// The verdicts.
+// The results.
 const (
-	Fits     Verdict = iota
-	Unknown          // nothing prevents the pod, but the node does not show a resource that it needs
-	Preempts         // the pod fits when Answer.Victims are gone
-	NoRoom           // the pod stays pending
-	Rejected         // the kubelet fails the pod
+	Fits     Result = iota
+	Unknown         // nothing prevents the pod, but the node does not show a resource that it needs
+	Preempts        // the pod fits when Answer.Victims are deleted
+	NoRoom          // the pod stays pending
+	Rejected        // the kubelet fails the pod
 )
 
 // Answer is the result of a check.
 type Answer struct {
-	Verdict  Verdict
+	Verdict  Result
 	Findings []placement.Finding // what the node lacks before any preemption
 	Victims  []*corev1.Pod       // also for Rejected, because the scheduler preempts before the kubelet decides
-	After    time.Time           // when the terminating pods are gone whose room the pod needs; zero if it needs none
+	After    time.Time           // when the terminating pods are deleted whose room the pod needs; zero if it needs none
 }
 
 // Cause describes the findings, with the amounts that are missing.

@@ -39,7 +39,7 @@ func TestCheck(t *testing.T) {
 	for name, tt := range map[string]struct {
 		spec, node string
 		pods       []string
-		want       capacity.Verdict
+		want       capacity.Result
 		text       string // part of the cause, the victims or the notes
 	}{
 		"a pod counts once":     {spec: cpu("1"), pods: []string{half}, text: "no pods of other namespaces"},

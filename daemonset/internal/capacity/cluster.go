@@ -54,7 +54,7 @@ func New(s daemonset.Snapshot, isOwn func(*corev1.Pod) bool) *Cluster {
 	return c
 }
 
-// Terminate records that a victim is gone at a time.
+// Terminate records that a victim is deleted at a time.
 func (c *Cluster) Terminate(victim *corev1.Pod, at time.Time) {
 	pods := c.others[victim.Spec.NodeName]
 	for i, pod := range pods {

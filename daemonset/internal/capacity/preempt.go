@@ -40,7 +40,8 @@ func (p *Pod) preempt(node *corev1.Node, used *fit.Occupancy, pods []*corev1.Pod
 			a.Victims = append(a.Victims, pod)
 		}
 	}
-	p.cluster.notes["Disruption budgets can change which pods are preempted. Replacements of preempted pods are not counted."] = true
+	p.cluster.notes["The cluster can preempt other pods than these, for example because of disruption budgets. "+
+		"Replacements of preempted pods are not counted."] = true
 	a.Verdict = Preempts
 	return a
 }

@@ -89,7 +89,7 @@ func TestBrowser(t *testing.T) {
 				b.t = t
 				b.open(file, scheme, 1280, 1500)
 				assert.Equal(t, "demo/agent", b.run("return document.querySelector('h1').textContent"))
-				assert.Equal(t, simulate.Summary(r), b.run("return document.querySelector('pre').textContent"))
+				assert.Equal(t, simulate.Report(r), b.run("return document.querySelector('pre').textContent"))
 				assert.EqualValues(t, 3, b.run("return document.querySelectorAll('.grid').length"))
 				assert.EqualValues(t, r.Worst.Unavailable, b.run("return Math.max(...unavailable(results[0].nodes).map(([, number]) => number))"))
 				requireNarrow(t, b)
