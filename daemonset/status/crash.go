@@ -50,7 +50,11 @@ func (c crash) recovered(now time.Time) bool {
 	if w := c.State.Waiting; w != nil {
 		return causeOf(w.Reason) == "" && w.Reason != "RestartingAllContainers" || causeOf(w.Reason) == ImagePull
 	}
-	return c.State.Running != nil && now.Sub(c.State.Running.StartedAt.Time) > min(2*c.run+2*time.Minute, stableRun)
+	started := c.end.FinishedAt.Time // a trimmed pod can lack the state
+	if c.State.Running != nil {
+		started = latest(started, c.State.Running.StartedAt.Time)
+	}
+	return c.State.Terminated == nil && now.Sub(started) > min(2*c.run+2*time.Minute, stableRun)
 }
 
 // loopSince estimates when a crash loop began, from the time that its restarts took. It is zero if there is no loop.
@@ -76,7 +80,7 @@ func (c crash) loopSince(created time.Time) time.Time {
 	return latest(since, created)
 }
 
-// delay returns the last delay before a restart. If that is unknown, it returns the longest one.
+// delay returns the last delay before a restart. If a waiting container does not show it, it returns the longest one.
 func (c crash) delay() time.Duration {
 	switch before := c.LastTerminationState.Terminated; {
 	case c.State.Running != nil:
@@ -88,6 +92,8 @@ func (c crash) delay() time.Duration {
 		if d, err := time.ParseDuration(text); err == nil {
 			return d
 		}
+	default:
+		return 0
 	}
 	return maxRestartDelay
 }

@@ -7,6 +7,13 @@
 //
 // [FromDaemonSet] needs only the DaemonSet. Its report contains no causes.
 //
+// # Causes
+//
+// Each [Problem] has a cause, its evidence, its start and the next step. [DescribeCauses] prints them, and package explain
+// shows the same. Events in the snapshot are optional, but only they say why a create, a mount or a probe fails.
+// dump.CoreEvent converts those of the group events.k8s.io. An event does not count if it is older than an hour, is about an
+// earlier object with the same name, or is superseded. Objects from package trim show fewer causes.
+//
 // # Stalled DaemonSets
 //
 // A node is complete if it has an available updated pod and no other pod of the DaemonSet. A pod that prevents this is a
@@ -15,7 +22,11 @@
 //
 //   - The pod is created, or stops being ready.
 //   - The grace period of a terminating pod ends.
-//   - The first pod of a series fails on the node. The backoff shows how long the series lasts.
+//   - The first pod of a series fails on the node. The backoff, events or the pressure of the node show how long it lasts.
+//   - The API server first refuses a pod, after the last one that it accepted.
+//
+// Restarts do not renew the deadline. The start of a crash loop is estimated from their number. An overdue loop ends when the
+// container has run twice as long as before plus two minutes, or for ten minutes.
 //
 // A DaemonSet is stalled if it is not complete and no change is possible without help: all its problems are overdue, and
 // the plan changes only nodes with such problems. If the update continues on other nodes, the DaemonSet is progressing.

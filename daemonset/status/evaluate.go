@@ -160,7 +160,7 @@ func (e *evaluation) addNode(report *daemonset.NodeReport) {
 	case e.plan.Reason != "":
 		return
 	case !eligible && !outdated:
-		e.addProblems(report) // an update can wait for pods on such nodes, because they use the budget
+		e.addIneligible(report)
 		return
 	case report.Exempt && !e.Changed[report.Name]:
 		c.Exempt++
@@ -175,6 +175,14 @@ func (e *evaluation) addNode(report *daemonset.NodeReport) {
 	e.addProblems(report)
 	if eligible && !isAvailable(report) {
 		e.countUnavailable(report)
+	}
+}
+
+// addIneligible adds a node that the status does not count. An update can wait for its pods, because they use the budget.
+func (e *evaluation) addIneligible(report *daemonset.NodeReport) {
+	e.addProblems(report)
+	if !report.Exempt && e.brokeItsNode(report) {
+		e.incomplete++
 	}
 }
 

@@ -12,6 +12,8 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
+	"github.com/daemonplan/daemonplan/placement"
+	"github.com/daemonplan/daemonplan/rollout"
 )
 
 // addEvidence adds what the pod and its events say about the cause. Events that do not fit the state of the pod are superseded.
@@ -63,7 +65,7 @@ func (e *evaluation) addScheduling(p *Problem, pod *corev1.Pod) {
 	if c.Message == "" {
 		e.cite(p, pod, time.Time{}, "FailedScheduling")
 	}
-	if p.Reason == "" && c.Type == "" && !e.isRecent(p.Since) {
+	if p.Reason == "" && c.Type == "" && !e.isRecent(p.Since) && len(pod.Spec.Containers) > 0 { // a trimmed pod has neither
 		p.note("NoScheduler", "the scheduler "+cmp.Or(pod.Spec.SchedulerName, corev1.DefaultSchedulerName)+" has not reported on the pod")
 	}
 }
@@ -143,7 +145,7 @@ func (e *evaluation) addNodeState(p *Problem, pod *corev1.Pod) {
 	c, down := downCondition(e.Nodes[p.Node])
 	switch {
 	case !down:
-	case pod.Spec.HostNetwork && c.Status == corev1.ConditionFalse && lacksNetwork(c.Reason+c.Message):
+	case mayBreakNetwork(pod, c):
 		p.note("", "if this pod provides the pod network, it is why the node is not ready: "+c.Message)
 	default:
 		*p = Problem{Node: p.Node, Pod: p.Pod, Since: p.Since, WasReady: p.WasReady, Cause: NodeDown, Text: downText(e.Nodes[p.Node])}
@@ -153,8 +155,19 @@ func (e *evaluation) addNodeState(p *Problem, pod *corev1.Pod) {
 	}
 }
 
-func lacksNetwork(message string) bool {
-	message = strings.ToLower(message)
-	return (strings.Contains(message, "network") || strings.Contains(message, "cni")) &&
+// brokeItsNode reports whether a node may be ineligible only because its network agent fails. The status does not count
+// such a node, but the DaemonSet is not complete.
+func (e *evaluation) brokeItsNode(report *daemonset.NodeReport) bool {
+	c, _ := downCondition(e.Nodes[report.Name])
+	otherReason := slices.ContainsFunc(report.Placement.Findings, func(f placement.Finding) bool { return f.Taint.Key != corev1.TaintNodeNotReady })
+	return !otherReason && slices.ContainsFunc(report.Pods, func(r daemonset.PodReport) bool {
+		return r.Health == rollout.NotReady && e.Pods[r.Ref] != nil && mayBreakNetwork(e.Pods[r.Ref], c)
+	})
+}
+
+func mayBreakNetwork(pod *corev1.Pod, ready corev1.NodeCondition) bool {
+	message := strings.ToLower(ready.Reason + ready.Message)
+	return pod.Spec.HostNetwork && ready.Status == corev1.ConditionFalse &&
+		(strings.Contains(message, "network") || strings.Contains(message, "cni")) &&
 		!strings.Contains(message, "runtime is down") && !strings.Contains(message, "pleg")
 }

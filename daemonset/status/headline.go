@@ -30,7 +30,7 @@ func (e *evaluation) summarize() {
 	case len(causes) > 0 && r.Phase != Complete && r.Phase != Terminating:
 		r.MainCause = strings.Join(causes, ", ")
 		if r.Phase == Stalled {
-			r.Headline = e.message(nil)
+			r.Headline = e.message(e.stalledNotes())
 		}
 		r.Headline = r.MainCause + "; " + r.Headline
 	case e.plan.Reason != "":
@@ -52,12 +52,12 @@ func (e *evaluation) rolloutCause() string {
 
 // mainProblem returns the fault that most nodes have. Overdue faults take precedence, and then those on eligible nodes.
 func (e *evaluation) mainProblem() string {
-	faults := slices.DeleteFunc(slices.Clone(e.report.Problems), func(p Problem) bool { return p.Next == "" || p.Node == "" })
-	faults = prefer(faults, func(p Problem) bool { return p.Overdue })
-	faults = prefer(faults, func(p Problem) bool {
-		report, _ := e.plan.Node(p.Node)
-		return report.Placement.Decision.ShouldRun()
+	faults := slices.DeleteFunc(slices.Clone(e.report.Problems), func(p Problem) bool {
+		resolvedNow := e.report.Phase == Progressing && e.Changed[p.Node] && p.Pod != "" && (p.Cause != Failing || !e.onEligibleNode(p))
+		return p.Next == "" || p.Node == "" || resolvedNow
 	})
+	faults = prefer(faults, func(p Problem) bool { return p.Overdue })
+	faults = prefer(faults, e.onEligibleNode)
 	if len(faults) == 0 {
 		if r := e.plan.Rollout; r != nil && len(r.NeedHelp) > 0 {
 			return "the rollout waits for the repair of " + plain.Nodes(r.NeedHelp, 1)
@@ -72,6 +72,34 @@ func (e *evaluation) mainProblem() string {
 		return most[0].Label() + " on node " + most[0].Node
 	}
 	return most[0].Label() + " on " + plain.Count(len(nodes), "node")
+}
+
+func (e *evaluation) onEligibleNode(p Problem) bool {
+	report, _ := e.plan.Node(p.Node)
+	return report.Placement.Decision.ShouldRun()
+}
+
+// stalledNotes returns what the main cause and the counts hide. Without it, a stalled DaemonSet can look complete.
+func (e *evaluation) stalledNotes() []string {
+	var notes []string
+	uncounted, labels := map[string]bool{}, map[string]bool{}
+	for _, p := range e.report.Problems {
+		if p.Next != "" {
+			labels[p.Label()] = true
+		}
+		if p.Node != "" && !e.onEligibleNode(p) {
+			uncounted[p.Node] = true
+		}
+	}
+	if len(uncounted) > 0 {
+		notes = append(notes, "these numbers omit "+plain.Count(len(uncounted), "ineligible node")+" with a problem")
+	} else if text := e.exclusions(); text != "" {
+		notes = append(notes, text)
+	}
+	if len(labels) > 1 {
+		notes = append(notes, plain.Count(len(labels)-1, "other cause"))
+	}
+	return notes
 }
 
 // prefer removes the problems that do not match, unless none matches.

@@ -40,12 +40,16 @@ func (e *evaluation) readWrites() {
 		}
 	}
 	w.lastProgress = latest(w.lastProgress, created)
-	w.create, w.remove = e.refusal(CreateRefused, "FailedCreate", created), e.refusal(DeleteRefused, "FailedDelete", created)
+	w.create = e.refusal(CreateRefused, "FailedCreate", "SuccessfulCreate", created)
+	w.remove = e.refusal(DeleteRefused, "FailedDelete", "SuccessfulDelete", created)
 }
 
-// refusal returns what the events with this reason say. Those before the last success are superseded.
-func (e *evaluation) refusal(cause Cause, reason string, success time.Time) Problem {
-	holds := func(v event) bool { return v.Reason == reason && !v.last.Before(success) }
+// refusal returns what the events with the reason failed say. Those before the last success are superseded.
+func (e *evaluation) refusal(cause Cause, failed, succeeded string, success time.Time) Problem {
+	if v, ok := newest(e.events.ofOwner, func(v event) bool { return v.Reason == succeeded }); ok {
+		success = latest(success, v.last)
+	}
+	holds := func(v event) bool { return v.Reason == failed && !v.last.Before(success) }
 	last, ok := newest(e.events.ofOwner, holds)
 	if !ok {
 		return Problem{}

@@ -43,6 +43,9 @@ func (v *statusView) text(p planned) string {
 	text := status.DescribeCauses(report, v.maxProblems)
 	if r := report.Rollout; r != nil && (report.Phase != status.Complete || len(r.LeftOut) > 0) {
 		text += "  rollout: " + r.String() + "\n"
+		if report.Phase == status.Stalled && !r.Stalled && len(r.NeedHelp) == 0 {
+			text += "    The rollout policy counts no failure, but the DaemonSet cannot complete without help.\n"
+		}
 	}
 	return text
 }
