@@ -50,7 +50,7 @@ func (c crash) recovered(now time.Time) bool {
 	if w := c.State.Waiting; w != nil {
 		return causeOf(w.Reason) == "" && w.Reason != "RestartingAllContainers" || causeOf(w.Reason) == ImagePull
 	}
-	started := c.end.FinishedAt.Time // a trimmed pod can lack the state
+	started := c.end.FinishedAt.Time
 	if c.State.Running != nil {
 		started = latest(started, c.State.Running.StartedAt.Time)
 	}

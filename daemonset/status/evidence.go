@@ -27,23 +27,37 @@ func (e *evaluation) addEvidence(p *Problem, pod *corev1.Pod) {
 		e.cite(p, pod, ever, "Failed pull image", "InspectFailed")
 		e.cite(p, pod, ever, "FailedToRetrieveImagePullSecret")
 	case BadConfig:
-		p.Reason, _ = inspect.WaitingContainer(pod, func(reason string) bool { return causeOf(reason) == BadConfig })
+		if p.Reason != "StartError" { // it stays while the container alternates between RunContainerError and CrashLoopBackOff
+			p.Reason, _ = inspect.WaitingContainer(pod, func(reason string) bool { return causeOf(reason) == BadConfig })
+		}
 	case CrashLoop:
 		since := latest(p.Since.Add(-time.Minute), notReadySince(pod).Add(-stableRun))
 		e.cite(p, pod, since, "Unhealthy Liveness probe", "Unhealthy Startup probe", "FailedPostStartHook")
 	case NotStarted, NotReady:
 		e.addStart(p, pod)
-	case StillTerminating:
-		e.cite(p, pod, ever, "FailedKillPod", "FailedPreStopHook", "ExceededGracePeriod")
-		if len(pod.Finalizers) > 0 && !p.Since.After(e.snapshot.Now) {
-			p.note("Finalizers", "the pod has the finalizers "+strings.Join(pod.Finalizers, ", "))
-		}
-	case Failing:
+	case StillTerminating, Failing:
+		e.addEnd(p, pod)
+	case NodeDown, NoRoom, NoReadyTime, NodeNotFound, CreateRefused, DeleteRefused, NotCreated:
+	}
+}
+
+// addEnd says why a pod failed, or why it does not terminate.
+func (e *evaluation) addEnd(p *Problem, pod *corev1.Pod) {
+	if p.Cause == Failing {
 		p.Reason = plain.Clip(pod.Status.Reason)
 		if c, ok := lastCrash(pod, e.snapshot.Now); ok {
 			p.note(plain.Clip(c.end.Reason), c.text())
 		}
-	case NodeDown, NoRoom, NoReadyTime, NodeNotFound, CreateRefused, DeleteRefused, NotCreated:
+		return
+	}
+	if p.Since.After(e.snapshot.Now) { // the grace period has not ended
+		return
+	}
+	if !hasEnded(pod) {
+		e.cite(p, pod, time.Time{}, "FailedKillPod", "FailedPreStopHook", "ExceededGracePeriod")
+	}
+	if len(pod.Finalizers) > 0 {
+		p.note("Finalizers", "the pod has the finalizers "+strings.Join(pod.Finalizers, ", "))
 	}
 }
 

@@ -52,10 +52,7 @@ func (e *evaluation) rolloutCause() string {
 
 // mainProblem returns the fault that most nodes have. Overdue faults take precedence, and then those on eligible nodes.
 func (e *evaluation) mainProblem() string {
-	faults := slices.DeleteFunc(slices.Clone(e.report.Problems), func(p Problem) bool {
-		resolvedNow := e.report.Phase == Progressing && e.Changed[p.Node] && p.Pod != "" && (p.Cause != Failing || !e.onEligibleNode(p))
-		return p.Next == "" || p.Node == "" || resolvedNow
-	})
+	faults := slices.DeleteFunc(slices.Clone(e.report.Problems), func(p Problem) bool { return p.Next == "" || p.Node == "" || e.resolves(p) })
 	faults = prefer(faults, func(p Problem) bool { return p.Overdue })
 	faults = prefer(faults, e.onEligibleNode)
 	if len(faults) == 0 {
@@ -72,6 +69,12 @@ func (e *evaluation) mainProblem() string {
 		return most[0].Label() + " on node " + most[0].Node
 	}
 	return most[0].Label() + " on " + plain.Count(len(nodes), "node")
+}
+
+// resolves reports whether the plan replaces or removes the pod now, and nothing suggests that the problem returns.
+func (e *evaluation) resolves(p Problem) bool {
+	returns := p.Pod == "" || p.Cause == NodeDown || p.Cause == Failing && e.onEligibleNode(p)
+	return e.report.Phase == Progressing && e.Changed[p.Node] && !returns
 }
 
 func (e *evaluation) onEligibleNode(p Problem) bool {
@@ -127,7 +130,11 @@ func (e *evaluation) exclusions() string {
 	groups := largestFirst(inspect.GroupBy(findings, func(f *placement.Finding) string { return f.Field + " " + f.Taint.ToString() }))
 	var texts []string
 	for _, g := range groups[:min(len(groups), 3)] {
-		texts = append(texts, string(g[0].Code)+" on "+plain.Count(len(g), "node")+" ("+plain.Clip(cmp.Or(g[0].Detail, g[0].Taint.ToString()))+")")
+		detail := plain.Clip(g[0].Detail)
+		if slices.ContainsFunc(g, func(f placement.Finding) bool { return f.Detail != g[0].Detail }) {
+			detail = "for example: " + detail
+		}
+		texts = append(texts, string(g[0].Code)+" on "+plain.Count(len(g), "node")+" ("+detail+")")
 	}
 	return strings.Join(texts, ", ")
 }

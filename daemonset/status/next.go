@@ -56,6 +56,8 @@ func reasonAdvice(reason string) string {
 	switch reason {
 	case "OOMKilled":
 		return "Raise the memory limit of the container, or reduce its use of memory."
+	case "StartError":
+		return "Check the command, the user and the mounts of the container."
 	case "Unhealthy":
 		return "Check the probe and its time limits, and read the log: $log"
 	case "ContainersNotInitialized":

@@ -11,7 +11,6 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset/explain"
 	"github.com/daemonplan/daemonplan/daemonset/status"
 	"github.com/daemonplan/daemonplan/internal/gen"
-	"github.com/daemonplan/daemonplan/placement"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
 
@@ -43,7 +42,7 @@ func TestPlansOfAPlanner(t *testing.T) {
 			_, exists := full.Node(d.Node)
 			assert.Equal(t, !exists, remarked["Pod "+d.Pod.Name+string(d.Reason)])
 		}
-		if c.Options.Placement != (placement.Options{}) {
+		if c.Options.Placement.ComparisonTolerations {
 			return // a plan does not show these options
 		}
 		assert.Equal(t, status.FromPlan(s, full, status.Options{}), status.FromPlan(s, plan, status.Options{}))
