@@ -60,16 +60,19 @@ func failedPods(o *daemonset.Objects) {
 	}
 }
 
-func noPod(o *daemonset.Objects)       { o.Pods = nil }
-func newNode(o *daemonset.Objects)     { o.Nodes[0].CreationTimestamp = ago(minute) }
-func counted(o *daemonset.Objects)     { o.DaemonSet.Status.DesiredNumberScheduled = 1 }
-func otherUID(o *daemonset.Objects)    { o.Events[0].InvolvedObject.UID = "earlier" }
-func pending(o *daemonset.Objects)     { o.Pods[0].Status = corev1.PodStatus{Phase: corev1.PodPending} }
-func young(o *daemonset.Objects)       { o.Pods[0].CreationTimestamp = ago(time.Second) }
-func oldPod(o *daemonset.Objects)      { o.Pods[0].CreationTimestamp = ago(9000 * time.Hour) }
-func ready(o *daemonset.Objects)       { o.Pods[0].Status.Conditions[0].Status = corev1.ConditionTrue }
-func outdated(o *daemonset.Objects)    { o.Pods[0].Labels[appsv1.ControllerRevisionHashLabelKey] = "old" }
-func surge(o *daemonset.Objects)       { plantest.MaxSurge("1")(o.DaemonSet) }
+func noPod(o *daemonset.Objects)    { o.Pods = nil }
+func newNode(o *daemonset.Objects)  { o.Nodes[0].CreationTimestamp = ago(minute) }
+func counted(o *daemonset.Objects)  { o.DaemonSet.Status.DesiredNumberScheduled = 1 }
+func otherUID(o *daemonset.Objects) { o.Events[0].InvolvedObject.UID = "earlier" }
+func pending(o *daemonset.Objects)  { o.Pods[0].Status = corev1.PodStatus{Phase: corev1.PodPending} }
+func young(o *daemonset.Objects)    { o.Pods[0].CreationTimestamp = ago(time.Second) }
+func oldPod(o *daemonset.Objects)   { o.Pods[0].CreationTimestamp = ago(9000 * time.Hour) }
+func ready(o *daemonset.Objects)    { o.Pods[0].Status.Conditions[0].Status = corev1.ConditionTrue }
+func outdated(o *daemonset.Objects) { o.Pods[0].Labels[appsv1.ControllerRevisionHashLabelKey] = "old" }
+func surge(o *daemonset.Objects) {
+	o.DaemonSet.Spec.UpdateStrategy = plantest.DaemonSet("demo/agent", plantest.MaxSurge("1")).Spec.UpdateStrategy
+}
+
 func unbound(o *daemonset.Objects)     { o.Pods[0].Spec = corev1.PodSpec{Affinity: pinnedTo("a")} }
 func hostNetwork(o *daemonset.Objects) { o.Pods[0].Spec.HostNetwork = true }
 

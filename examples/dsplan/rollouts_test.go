@@ -33,7 +33,7 @@ func runDumps(t *testing.T, pattern string) {
 			require.Positive(t, len(header["want"])+len(header["never"]))
 			got := dsplan("", strings.Fields(strings.ReplaceAll(header["run"][0], "{}", file))[1:]...)
 			require.Empty(t, got.err)
-			require.Regexp(t, `(?m)^(node |outcome |  desired )`, got.out)
+			require.Regexp(t, `(?m)^(node |\d+ nodes |outcome |  desired )`, got.out)
 			for _, pattern := range header["want"] {
 				assert.Regexp(t, "(?m)"+pattern, got.out, header["why"])
 			}
