@@ -69,6 +69,7 @@ func young(o *daemonset.Objects)    { o.Pods[0].CreationTimestamp = ago(time.Sec
 func oldPod(o *daemonset.Objects)   { o.Pods[0].CreationTimestamp = ago(9000 * time.Hour) }
 func ready(o *daemonset.Objects)    { o.Pods[0].Status.Conditions[0].Status = corev1.ConditionTrue }
 func outdated(o *daemonset.Objects) { o.Pods[0].Labels[appsv1.ControllerRevisionHashLabelKey] = "old" }
+
 func surge(o *daemonset.Objects) {
 	o.DaemonSet.Spec.UpdateStrategy = plantest.DaemonSet("demo/agent", plantest.MaxSurge("1")).Spec.UpdateStrategy
 }
