@@ -45,7 +45,7 @@ func lastCrash(pod *corev1.Pod, now time.Time) (found crash, ok bool) {
 	return found, ok
 }
 
-// recovered reports whether the container runs much longer than the last time, or waits for something else than a restart.
+// recovered reports whether the container has run long enough, or waits for something else than a restart.
 func (c crash) recovered(now time.Time) bool {
 	if w := c.State.Waiting; w != nil {
 		return causeOf(w.Reason) == "" && w.Reason != "RestartingAllContainers" || causeOf(w.Reason) == ImagePull
@@ -54,7 +54,11 @@ func (c crash) recovered(now time.Time) bool {
 	if c.State.Running != nil {
 		started = latest(started, c.State.Running.StartedAt.Time)
 	}
-	return c.State.Terminated == nil && now.Sub(started) > min(2*c.run+2*time.Minute, stableRun)
+	enough := stableRun
+	if c.Ready {
+		enough = min(2*c.run+2*time.Minute, stableRun)
+	}
+	return c.State.Terminated == nil && now.Sub(started) > enough
 }
 
 // loopSince estimates when a crash loop began, from the time that its restarts took. It is zero if there is no loop.

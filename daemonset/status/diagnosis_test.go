@@ -67,7 +67,13 @@ func otherUID(o *daemonset.Objects) { o.Events[0].InvolvedObject.UID = "earlier"
 func pending(o *daemonset.Objects)  { o.Pods[0].Status = corev1.PodStatus{Phase: corev1.PodPending} }
 func young(o *daemonset.Objects)    { o.Pods[0].CreationTimestamp = ago(time.Second) }
 func oldPod(o *daemonset.Objects)   { o.Pods[0].CreationTimestamp = ago(9000 * time.Hour) }
-func ready(o *daemonset.Objects)    { o.Pods[0].Status.Conditions[0].Status = corev1.ConditionTrue }
+func ready(o *daemonset.Objects) {
+	o.Pods[0].Status.Conditions[0].Status = corev1.ConditionTrue
+	for i := range o.Pods[0].Status.ContainerStatuses {
+		o.Pods[0].Status.ContainerStatuses[i].Ready = true
+	}
+}
+
 func outdated(o *daemonset.Objects) { o.Pods[0].Labels[appsv1.ControllerRevisionHashLabelKey] = "old" }
 
 func surge(o *daemonset.Objects) {
@@ -142,6 +148,7 @@ func TestDiagnosis(t *testing.T) {
 		{"crash loop within minReadySeconds", []step{loop, ready, func(o *daemonset.Objects) { o.DaemonSet.Spec.MinReadySeconds = 60 }}, "Stalled CrashLoop (OOMKilled)"},
 		{"crash loop of an old pod", []step{loop, oldPod}, "Stalled CrashLoop (OOMKilled)"},
 		{"crash loop is over", []step{restarted(14, time.Second, 5*minute, 5*minute), ready}, "Complete"},
+		{"crash loop with a longer run", []step{restarted(14, time.Second, 5*minute, 5*minute)}, "Stalled CrashLoop (OOMKilled)"},
 		{"rare restarts", []step{restarted(270, 24*time.Hour, 0, 0), ready, oldPod}, "Complete"},
 		{"two crashes after rare restarts", []step{restarted(270, time.Second, 10*time.Second, 0), ready, oldPod}, "Complete"},
 		{"restarts at the start", []step{restarted(3, time.Second, 20*time.Second, 0), ready}, "Complete"},

@@ -26,7 +26,7 @@
 //   - The API server first refuses a pod, after the last one that it accepted.
 //
 // Restarts do not renew the deadline. The start of a crash loop is estimated from their number. An overdue loop ends when the
-// container has run twice as long as before plus two minutes, or for ten minutes.
+// container has run for ten minutes. If it is ready, twice its last run plus two minutes is enough.
 //
 // A DaemonSet is stalled if it is not complete and no change is possible without help: all its problems are overdue, and
 // the plan changes only nodes with such problems. If the update continues on other nodes, the DaemonSet is progressing.
