@@ -48,7 +48,7 @@ func (s *fixture) addKubelet(i int) kubeletNode {
 	kubeconfig, err := s.plane.Kubeconfig(controlplane.Admin(), s.plane.Server())
 	require.NoError(s.t, err)
 	process := s.plane.Component(kubeletComponent, s.node(i), kubeconfig, s.node(i), folder)
-	process.Env = append(process.Env, "HOME="+folder, "TMPDIR="+folder, "PATH=") // it finds no program of the host
+	process.Env = append(process.Env, "HOME="+folder, "TMPDIR="+folder)
 	start(s.t, process)
 	return kubeletNode{s.t, folder, process}
 }
