@@ -9,8 +9,9 @@ import (
 // maxAwaited limits Record.Awaited, because it contains whole names.
 const maxAwaited = 200
 
-// Await returns the record with the nodes that wait for the creation of an updated pod. A missing pod has no time of its own, so
-// Rules.MaxFailed needs this one. Callers pass the nodes for which their plan starts the update with a create.
+// Await returns the record with the nodes that wait for the creation of an updated pod. A missing pod has no timestamp, so the
+// record stores when the wait began. Callers pass the nodes on which their plan starts the update with a create.
+// in.Attempt must not be nil.
 //
 // Almost all pods appear at once. To save writes, an empty list gets new nodes at most once in a deadline.
 func (t *Totals) Await(in *Input, r Record, starting []string) Record {
@@ -26,13 +27,13 @@ func (t *Totals) Await(in *Input, r Record, starting []string) Record {
 		}
 	}
 	if len(r.Awaited) > 0 || !in.Now.Before(r.LastAwaited.Add(limit.Deadline)) {
-		r.await(slices.Concat(t.withoutPod.sorted(), starting), min(limit.Pods, maxAwaited), in.Now.UTC().Truncate(time.Second))
+		r.addAwaited(slices.Concat(t.withoutPod.sorted(), starting), min(limit.Pods, maxAwaited), in.Now.UTC().Truncate(time.Second))
 	}
 	return r
 }
 
-// await adds nodes to Awaited until it has the given size.
-func (r *Record) await(nodes []string, size int, now time.Time) {
+// addAwaited adds nodes to Awaited until it has the given size.
+func (r *Record) addAwaited(nodes []string, size int, now time.Time) {
 	for _, name := range nodes {
 		if _, ok := r.Awaited[name]; !ok && len(r.Awaited) < size {
 			r.Awaited[name], r.LastAwaited = now, now

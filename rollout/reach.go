@@ -26,7 +26,7 @@ type nodeState struct {
 	reached bool      // the attempt can be the cause of a problem on the node
 	broken  bool      // the outdated pod is broken
 	stuck   bool      // the updated pod is broken, whatever the cause
-	failing bool      // the node is reached, and its updated pod is broken, crashes or does not appear
+	failing bool      // the node is reached and its updated pod is broken or crashes, or that pod does not appear
 	skipped Reason    // why the rules leave out the node; empty if they do not
 	recheck time.Time // when broken or failing changes by itself; zero means never
 }

@@ -44,7 +44,7 @@ type Approval struct {
 // FailureLimit stops an update while too many nodes fail.
 type FailureLimit struct {
 	Pods     int           // the number of failing nodes at which the update stops
-	Deadline time.Duration // how long a pod can be not ready
+	Deadline time.Duration // how long a pod can be not ready, or not created
 	Rollback bool          // whether the DaemonSet then returns to the stable revision
 }
 
