@@ -24,6 +24,8 @@ type crash struct {
 	*corev1.ContainerStatus
 	end *corev1.ContainerStateTerminated
 	run time.Duration // zero if it is unknown, or if the container did not start
+	// period is the length of the last run, if the container has always ended after runs too long for a restart delay.
+	period time.Duration
 }
 
 // lastCrash returns the container that has not recovered from its last end. Of several, it has the most restarts.
@@ -36,6 +38,7 @@ func lastCrash(pod *corev1.Pod, now time.Time) (found crash, ok bool) {
 			}
 			if c.end.StartedAt.Unix() > 0 {
 				c.run = min(max(0, c.end.FinishedAt.Sub(c.end.StartedAt.Time)), stableRun)
+				c.period = c.slowPeriod(pod.CreationTimestamp.Time)
 			}
 			if !c.recovered(now) && (!ok || c.RestartCount > found.RestartCount) {
 				found, ok = c, true
@@ -43,6 +46,18 @@ func lastCrash(pod *corev1.Pod, now time.Time) (found crash, ok bool) {
 		}
 	}
 	return found, ok
+}
+
+// slowPeriod returns the last run if it took at most an hour, and is typical for the life of the pod. Otherwise it returns zero.
+func (c crash) slowPeriod(created time.Time) time.Duration {
+	run := c.end.FinishedAt.Sub(c.end.StartedAt.Time)
+	if c.RestartCount < minSeries || c.end.ExitCode == 0 || run < stableRun || run > time.Hour {
+		return 0
+	}
+	if mean := c.end.FinishedAt.Sub(created) / time.Duration(c.RestartCount); mean < run/2 || mean > 2*run {
+		return 0
+	}
+	return run
 }
 
 // recovered reports whether the container has run long enough, or waits for something else than a restart.
@@ -58,11 +73,14 @@ func (c crash) recovered(now time.Time) bool {
 	if c.Ready {
 		enough = min(2*c.run+2*time.Minute, stableRun)
 	}
-	return c.State.Terminated == nil && now.Sub(started) > enough
+	return c.State.Terminated == nil && now.Sub(started) > max(enough, 2*c.period)
 }
 
 // loopSince estimates when a crash loop began, from the time that its restarts took. It is zero if there is no loop.
 func (c crash) loopSince(created time.Time) time.Time {
+	if c.period > 0 {
+		return created
+	}
 	ended := c.end.FinishedAt.Time
 	if c.RestartCount < minSeries || c.run >= stableRun || ended.IsZero() {
 		return time.Time{}
@@ -121,7 +139,7 @@ func (e *evaluation) addCrash(p *Problem, pod *corev1.Pod) {
 	} else {
 		p.Evidence = append(p.Evidence, c.text())
 	}
-	if c.end.Reason != "Error" && c.end.Reason != "Completed" {
+	if c.end.Reason != "Error" && c.end.Reason != "Completed" && c.end.Reason != "Unknown" { // a reboot gives Unknown
 		p.Reason = plain.Clip(c.end.Reason)
 	}
 }

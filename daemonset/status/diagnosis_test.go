@@ -113,6 +113,29 @@ func restarted(count int32, ran, waited, up time.Duration) step {
 	}
 }
 
+func endedWith(reason string, code int32) step {
+	return func(o *daemonset.Objects) {
+		end := o.Pods[0].Status.ContainerStatuses[0].LastTerminationState.Terminated
+		end.Reason, end.ExitCode = reason, code
+	}
+}
+
+func probeFailed(times int32) step {
+	return func(o *daemonset.Objects) {
+		podEvent("Unhealthy: Readiness probe failed", 0)(o)
+		o.Events[0].FirstTimestamp, o.Events[0].Count = ago(50*minute), times
+		o.Pods[0].Status.Conditions[0].LastTransitionTime = ago(minute)
+	}
+}
+
+func unschedulable(message string) step {
+	return func(o *daemonset.Objects) {
+		pending(o)
+		unbound(o)
+		o.Pods[0].Status.Conditions = []corev1.PodCondition{{Type: corev1.PodScheduled, Status: "False", Reason: "Unschedulable", Message: message}}
+	}
+}
+
 func TestDiagnosis(t *testing.T) {
 	const quota = "FailedCreate: exceeded quota: small"
 	refused, mount := ownerEvent(quota, 5*time.Hour, minute), podEvent("FailedMount: no secret", 5*minute)
@@ -173,6 +196,22 @@ func TestDiagnosis(t *testing.T) {
 		{"finalizer", []step{func(o *daemonset.Objects) {
 			o.Pods[0].Finalizers, o.Pods[0].DeletionTimestamp = []string{"f"}, ptr.To(ago(time.Hour))
 		}}, "Stalled StillTerminating (Finalizers)"},
+		{"webhook in a name", []step{noPod, ownerEvent(`FailedCreate: pods "webhook-x" is forbidden: violates PodSecurity`, time.Hour, 0)}, "Stalled CreateRefused (PodSecurity)"},
+		{"limit ratio", []step{noPod, ownerEvent("FailedCreate: cpu max limit to request ratio per Container is 1", time.Hour, 0)}, "Stalled CreateRefused (LimitRange)"},
+		{"default limit", []step{noPod, ownerEvent("FailedCreate: must be less than or equal to cpu limit of 100m", time.Hour, 0)}, "Stalled CreateRefused (LimitRange)"},
+		{"namespace selector", []step{noPod, ownerEvent("FailedCreate: conflicts with its namespace node label selector", time.Hour, 0)}, "Stalled CreateRefused (AddedNodeSelector)"},
+		{"crash every 15 minutes", []step{restarted(3, 15*minute, 0, 14*minute), ready}, "Stalled CrashLoop (OOMKilled)"},
+		{"one crash after 15 minutes", []step{restarted(3, 15*minute, 0, minute), ready, oldPod}, "Complete"},
+		{"slow crashes are over", []step{restarted(3, 11*minute, 0, 25*minute), ready}, "Complete"},
+		{"reboot", []step{restarted(1, 50*minute, 0, 0), endedWith("Unknown", 255)}, "Waiting PodNotReady"},
+		{"container exits", []step{loop, endedWith("Completed", 0)}, "Stalled CrashLoop"},
+		{"liveness probe", []step{loop, endedWith("Error", 137), podEvent("Unhealthy: Liveness probe failed", 0)}, "Stalled CrashLoop (Unhealthy)"},
+		{"flapping probe", []step{probeFailed(200)}, "Stalled NotReady (Unhealthy)"},
+		{"rare probe failures", []step{probeFailed(9)}, "Waiting PodNotReady"},
+		{"joining node", []step{noNetwork, newNode, pending, young}, "Waiting PodNotReady"},
+		{"host port", []step{unschedulable("no free ports")}, "Stalled Unscheduled (Unschedulable)"},
+		{"volume claim", []step{unschedulable("unbound PersistentVolumeClaims")}, "Stalled Unscheduled (Unschedulable)"},
+		{"pod affinity", []step{unschedulable("pod anti-affinity rules")}, "Stalled Unscheduled (Unschedulable)"},
 		{"no eligible node", []step{noPod, func(o *daemonset.Objects) { plantest.Taint("t:NoSchedule")(o.Nodes[0]) }}, "Complete NoEligibleNodes"},
 	}
 	var golden strings.Builder

@@ -115,6 +115,7 @@ func (e *evaluation) addStart(p *Problem, pod *corev1.Pod) {
 	p.Container = cmp.Or(initName, name, p.Container)
 	if name != "" || len(pod.Status.ContainerStatuses) == 0 {
 		e.cite(p, pod, latest(started, p.Since.Add(-maxRestartDelay)), "Unhealthy")
+		e.addFlapping(p, pod)
 	}
 	if initName != "" && !e.isRecent(p.Since) {
 		p.Reason = cmp.Or(p.Reason, "ContainersNotInitialized")
@@ -123,6 +124,15 @@ func (e *evaluation) addStart(p *Problem, pod *corev1.Pod) {
 		if c := inspect.Condition(pod, gate.ConditionType); name == "" && c.Status != corev1.ConditionTrue {
 			p.note("ReadinessGatesNotReady", plain.Join(": ", "the readiness gate "+string(gate.ConditionType)+" is not true", c.Reason, c.Message))
 		}
+	}
+}
+
+// addFlapping keeps a readiness probe that has failed twice a minute from renewing the deadline with each success.
+func (e *evaluation) addFlapping(p *Problem, pod *corev1.Pod) {
+	v, ok := e.podEvent(pod, p.Since.Add(-maxRestartDelay), "Unhealthy Readiness probe")
+	if ok && p.WasReady && p.Since.Sub(v.first) > stableRun && v.last.Sub(v.first)/time.Duration(v.count) <= 30*time.Second {
+		p.Since = v.first
+		p.note("Unhealthy", "the pod was ready at times, but its probe fails again and again")
 	}
 }
 

@@ -11,14 +11,16 @@ import (
 func (e *evaluation) nextStep(p *Problem) string {
 	normal := slices.Contains([]Cause{Unscheduled, NotStarted, NotReady, StillTerminating}, p.Cause) &&
 		slices.Contains([]string{"", "Unhealthy", "ReadinessGatesNotReady", "Finalizers"}, p.Reason)
-	if normal && !p.Overdue {
+	node := e.Nodes[p.Node]
+	joins := p.Cause == NodeDown && !p.WasReady && node != nil && e.isRecent(node.CreationTimestamp.Time)
+	if (normal || joins) && !p.Overdue {
 		return ""
 	}
 	namespace, container := "--namespace "+e.ds.Namespace, " --all-containers"
 	if p.Container != "" {
 		container = " --container " + p.Container
 	}
-	advice, command, _ := strings.Cut(cmp.Or(p.Next, reasonAdvice(p.Reason), causeAdvice(p.Cause)), "$")
+	advice, command, _ := strings.Cut(cmp.Or(p.Next, specialAdvice(p), reasonAdvice(p.Reason), causeAdvice(p.Cause)), "$")
 	switch command {
 	case "log":
 		return advice + "kubectl logs " + namespace + " " + p.Pod + container
@@ -32,6 +34,26 @@ func (e *evaluation) nextStep(p *Problem) string {
 		return advice + "kubectl get events " + namespace + " --field-selector involvedObject.name=" + e.ds.Name
 	}
 	return advice
+}
+
+// specialAdvice covers the problems for which the usual advice does not help.
+func specialAdvice(p *Problem) string {
+	text := strings.ToLower(p.Text + strings.Join(p.Evidence, " "))
+	switch {
+	case p.Cause == CrashLoop && p.Reason == "Unhealthy":
+		return "Check the probe and its time limits, and read the log: $previous"
+	case p.Cause == CrashLoop && p.Reason == "" && strings.Contains(text, "exit code 0 "):
+		return "Containers of a DaemonSet must keep running. Move work that ends into an init container. Read the log: $previous"
+	case p.Reason != "Unschedulable":
+		return ""
+	case strings.Contains(text, "persistentvolume"):
+		return reasonAdvice("FailedMount")
+	case strings.Contains(text, "free ports"):
+		return "Free the host port on the node, or use another one. With maxSurge, the outdated pod can hold it. See the node: $node"
+	case strings.Contains(text, "affinity rules"), strings.Contains(text, "topology spread"):
+		return "Relax the pod affinity or the topology spread, because the pod cannot move to another node."
+	}
+	return ""
 }
 
 func causeAdvice(cause Cause) string {
@@ -83,16 +105,19 @@ func reasonAdvice(reason string) string {
 // refuser returns which check of the API server an error comes from, and the next step.
 func refuser(message string) (reason, next string) {
 	for _, r := range [...]struct{ part, reason, next string }{
-		{"webhook", "Webhook", "Check that the admission webhook runs, and follow its rules."},
+		{" webhook ", "Webhook", "Check that the admission webhook runs, and follow its rules."},
 		{"AdmissionPolicy", "AdmissionPolicy", "Follow the admission policy, or exempt the DaemonSet from it."},
 		{"violates PodSecurity", "PodSecurity", "Change the pod template, or the label pod-security.kubernetes.io/enforce of the namespace."},
 		{"service account", "ServiceAccount", "Create the service account, or correct serviceAccountName in the pod template."},
 		{"PriorityClass with", "PriorityClass", "Create the PriorityClass, or correct priorityClassName in the pod template."},
 		{"RuntimeClass", "RuntimeClass", "Create the RuntimeClass, or make the pod template agree with it."},
 		{" quota", "ResourceQuota", "Raise the quota of the namespace, or set requests and limits that it allows."},
+		{"namespace node label selector", "AddedNodeSelector", "Make the node selector of the pod template agree with that of the namespace."},
+		{" limit of ", "LimitRange", "Set a limit in the pod template. A LimitRange or a webhook adds one that is below the request."},
+		{" ratio per ", "LimitRange", "Bring the limit as close to the request as the LimitRange of the namespace demands."},
 		{" usage per ", "LimitRange", "Set requests and limits that the LimitRange of the namespace allows."},
 	} {
-		if strings.Contains(message, r.part) {
+		if strings.Contains(" "+message, r.part) {
 			return r.reason, r.next
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/dump"
 	"github.com/daemonplan/daemonplan/daemonset/simulate"
+	"github.com/daemonplan/daemonplan/daemonset/status"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
 
 	"github.com/daemonplan/daemonplan/examples/dsplan/internal/picture"
@@ -94,6 +95,7 @@ func (s *simulation) simulate(ctx context.Context, ds dump.DaemonSet) {
 	if result.Outcome != simulate.Complete || !result.Audit.Passed() {
 		s.exit = exitFailed
 	}
+	result.Capacity.Notes = append(s.ignoredFaults(ds), result.Capacity.Notes...)
 	switch s.output {
 	case htmlOutput:
 		s.pages = append(s.pages, result)
@@ -102,6 +104,17 @@ func (s *simulation) simulate(ctx context.Context, ds dump.DaemonSet) {
 	default:
 		s.printText(name, simulate.Report(result)+s.conclusion(result)+timeline(result))
 	}
+}
+
+// ignoredFaults returns a note if the cluster does not make the writes that always succeed in the model.
+func (s *simulation) ignoredFaults(ds dump.DaemonSet) []string {
+	report, _ := status.FromSnapshot(daemonset.Snapshot{Objects: ds.Objects, Now: s.now}, status.Options{Plan: s.options.Plan}) // Run reports errors
+	for _, p := range report.Problems {
+		if p.Cause == status.CreateRefused || p.Cause == status.DeleteRefused || p.Cause == status.NotCreated {
+			return []string{"The dump shows " + p.Label() + ". This outcome assumes that you correct that first. See dsplan status."}
+		}
+	}
+	return nil
 }
 
 // conclusion is empty without a policy if nodes do not change, because the summary then shows all broken nodes.
