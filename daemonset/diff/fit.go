@@ -14,18 +14,18 @@ import (
 
 // Fit says where new pods lack room. Its nodes are sorted by name.
 type Fit struct {
-	Checked  int        `json:"checked"`            // eligible nodes that do not have an updated pod yet
-	Blocked  []Shortage `json:"blocked,omitempty"`  // the pod stays pending, or the kubelet rejects it
-	Preempts []Shortage `json:"preempts,omitempty"` // the pod takes the room of other pods
-	Notes    []string   `json:"notes,omitempty"`    // what the snapshot did not show
+	Checked     int        `json:"checked"`               // eligible nodes that do not have an updated pod yet
+	Stuck       []Shortage `json:"stuck,omitempty"`       // the pod stays pending, or the kubelet rejects it
+	Preemptions []Shortage `json:"preemptions,omitempty"` // the pod takes the room of other pods
+	Notes       []string   `json:"notes,omitempty"`       // what the snapshot did not show
 }
 
 // Shortage is what a node lacks for a new pod.
 type Shortage struct {
-	Node    string   `json:"node"`
-	Cause   string   `json:"cause"`             // with the missing amounts
-	Surge   bool     `json:"surge,omitempty"`   // the pod would fit without the old one, which maxSurge keeps
-	Victims []string `json:"victims,omitempty"` // the preempted pods, as namespace/name
+	Node  string   `json:"node"`
+	Cause string   `json:"cause"`           // with the missing amounts
+	Surge bool     `json:"surge,omitempty"` // the pod would fit without the old one, which maxSurge keeps
+	Pods  []string `json:"pods,omitempty"`  // the preempted pods, as namespace/name
 }
 
 // CheckFit checks resources, the pod limit, host ports and node pressure for the new pods of the snapshot after a change.
@@ -101,12 +101,12 @@ func (f *Fit) check(pod *capacity.Pod, node *corev1.Node, beside []*corev1.Pod) 
 	}
 	shortage := Shortage{Node: node.Name, Cause: answer.Cause(), Surge: len(beside) > 0 && len(pod.Check(node).Findings) == 0}
 	for _, victim := range answer.Victims {
-		shortage.Victims = append(shortage.Victims, victim.Namespace+"/"+victim.Name)
+		shortage.Pods = append(shortage.Pods, victim.Namespace+"/"+victim.Name)
 	}
-	if answer.Verdict == capacity.Preempts {
-		f.Preempts = append(f.Preempts, shortage)
+	if answer.Result == capacity.Preempts {
+		f.Preemptions = append(f.Preemptions, shortage)
 	} else {
-		f.Blocked = append(f.Blocked, shortage)
+		f.Stuck = append(f.Stuck, shortage)
 	}
 }
 
@@ -114,13 +114,13 @@ func (f *Fit) check(pod *capacity.Pod, node *corev1.Node, beside []*corev1.Pod) 
 // causes; a negative number lists all.
 func DescribeFit(f Fit, names int) string {
 	var lines plain.Lines
-	if len(f.Blocked) > 0 {
-		lines.Add(0, "fit: the new pod does not fit on "+plain.Count(len(f.Blocked), "node"))
-		addShortages(&lines, f.Blocked, names)
+	if len(f.Stuck) > 0 {
+		lines.Add(0, "fit: the new pod does not fit on "+plain.Count(len(f.Stuck), "node"))
+		addShortages(&lines, f.Stuck, names)
 	}
-	if len(f.Preempts) > 0 {
-		lines.Add(0, "fit: the new pod preempts other pods on "+plain.Count(len(f.Preempts), "node"))
-		addShortages(&lines, f.Preempts, names)
+	if len(f.Preemptions) > 0 {
+		lines.Add(0, "fit: the new pod preempts other pods on "+plain.Count(len(f.Preemptions), "node"))
+		addShortages(&lines, f.Preemptions, names)
 	}
 	for _, note := range f.Notes {
 		lines.Add(0, "note: "+note)
@@ -131,7 +131,7 @@ func DescribeFit(f Fit, names int) string {
 func addShortages(lines *plain.Lines, shortages []Shortage, limit int) {
 	left := len(shortages)
 	for i, group := range inspect.GroupBy(shortages, (*Shortage).text) {
-		if limit >= 0 && i > limit {
+		if limit >= 0 && i >= max(limit, 1) {
 			lines.Add(1, "and "+plain.Count(left, "other node"))
 			return
 		}

@@ -59,7 +59,7 @@ func TestCheckFit(t *testing.T) {
 			require.NoError(t, err)
 			require.Regexp(t, tt.want, diff.DescribeFit(f, 5))
 			if tt.class != "" {
-				assert.Equal(t, []string{"shop/web"}, f.Preempts[0].Victims)
+				assert.Equal(t, []string{"shop/web"}, f.Preemptions[0].Pods)
 			}
 		})
 	}
@@ -69,15 +69,16 @@ func TestCheckFitOfRandomClusters(t *testing.T) {
 	eachCase(t, func(c gen.Case) {
 		f, err := diff.CheckFit(c.Snapshot, c.Options)
 		require.NoError(t, err)
-		for _, s := range f.Blocked {
+		for _, s := range f.Stuck {
 			assert.NotEmpty(t, s.Cause)
 		}
 	})
 }
 
 func TestDescribeFitLimitsCauses(t *testing.T) {
-	f := diff.Fit{Blocked: []diff.Shortage{{Node: "a", Cause: "x"}, {Node: "b", Cause: "y"}, {Node: "c", Cause: "y"}}}
+	f := diff.Fit{Stuck: []diff.Shortage{{Node: "a", Cause: "x"}, {Node: "b", Cause: "y"}, {Node: "c", Cause: "y"}}}
 	assert.Contains(t, diff.DescribeFit(f, 0), ": x\n  and 2 other nodes\n")
+	assert.Contains(t, diff.DescribeFit(f, 1), ": x\n  and 2 other nodes\n")
 	assert.Contains(t, diff.DescribeFit(f, -1), "2 nodes (b, c): y\n")
 }
 

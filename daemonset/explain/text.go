@@ -48,7 +48,7 @@ func DescribeCauses(groups []Group, names int) string {
 	var lines plain.Lines
 	for i := range groups {
 		lines.WriteString(DescribeGroups(groups[i:i+1], names))
-		faults := slices.DeleteFunc(slices.Clone(groups[i].Problems), func(p status.Problem) bool { return p.Next == "" && len(p.Evidence) == 0 })
+		faults := slices.DeleteFunc(slices.Clone(groups[i].Problems), func(p status.Problem) bool { return p.Next == "" && p.Evidence == "" })
 		for _, equal := range inspect.GroupBy(faults, (*status.Problem).Label) {
 			var nodes []string
 			for j := range equal {

@@ -25,7 +25,7 @@ func outcomeDetail(r Result) string {
 		return ", the pod does not fit on " + count(len(r.Capacity.Stuck), "node")
 	case r.Complete < r.Desired:
 		return ""
-	case r.Desired == 0:
+	case r.Desired == 0 && waiting == 0:
 		return ", no node is eligible"
 	case r.Outcome == Complete:
 		return ""

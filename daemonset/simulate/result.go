@@ -41,7 +41,7 @@ type Result struct {
 	Nodes []Node  `json:"nodes"` // by name
 	Curve []Point `json:"curve"` // by time; one for each time at which a number changed
 
-	// Capacity says where the pod does not fit. It has a JSON form of its own, so golden files of results do not contain it.
+	// Capacity says where the pod does not fit. The JSON of a Result omits it, so that golden files stay valid. Marshal it separately.
 	Capacity Capacity `json:"-"`
 
 	// Final is the state at the end. It shares objects with the snapshot at the start, so callers must not modify them.

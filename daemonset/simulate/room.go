@@ -58,7 +58,7 @@ func (s *simulation) bind(p *pod) bool {
 		return false
 	}
 	switch a := s.check(p); {
-	case a.Verdict == capacity.NoRoom:
+	case a.Result == capacity.NoRoom:
 		return false
 	case len(a.Victims) > 0:
 		s.preempt(p, a.Victims)
@@ -67,7 +67,7 @@ func (s *simulation) bind(p *pod) bool {
 		s.schedule(a.After.Sub(s.result.Start), p, (*simulation).bind)
 		return false
 	default:
-		return s.admit(p, a.Verdict)
+		return s.admit(p, a.Result)
 	}
 }
 
@@ -129,9 +129,9 @@ func (s *simulation) capacityAtEnd() Capacity {
 			slices.Sort(n.victims)
 			c.Preemptions = append(c.Preemptions, Preemption{Node: n.obj.Name, Pods: slices.Compact(n.victims)})
 		}
-		if a, reached := s.prospect(n, template); a.Verdict == capacity.NoRoom || a.Verdict == capacity.Rejected {
+		if a, reached := s.prospect(n, template); a.Result == capacity.NoRoom || a.Result == capacity.Rejected {
 			c.Stuck = append(c.Stuck, StuckNode{
-				Node: n.obj.Name, Reached: reached, Rejected: a.Verdict == capacity.Rejected, Cause: a.Cause(), Findings: a.Findings,
+				Node: n.obj.Name, Reached: reached, Rejected: a.Result == capacity.Rejected, Cause: a.Cause(), Findings: a.Findings,
 			})
 		}
 	}
@@ -150,7 +150,7 @@ func (s *simulation) prospect(n *node, template *capacity.Pod) (a capacity.Answe
 		return s.check(n.pods[waiting]), true
 	case !n.eligible || n.count.updated > 0 || s.result.Outcome == Complete || o.CustomizePod != nil:
 		return capacity.Answer{}, false
-	case s.result.Audit.Budget.MaxSurge > 0 && o.Surge == daemonset.SurgeAnyway && n.count.available():
+	case s.result.Audit.Budget.MaxSurge > 0 && o.Surge != daemonset.SurgeOrReplace && n.count.available():
 		return template.Check(n.obj, n.holders()...), false
 	default:
 		return template.Check(n.obj), false

@@ -73,11 +73,20 @@ func TestRoom(t *testing.T) {
 	}
 }
 
+func TestSurgeThatWaitsForRoom(t *testing.T) {
+	s := updated(cluster(1, strategy{surge: "1"}))
+	s.Objects.Nodes[0].Status.Allocatable = corev1.ResourceList{"pods": resource.MustParse("1")}
+	r, err := simulate.Run(t.Context(), s, simulate.Options{Plan: daemonset.Options{Surge: daemonset.SurgeIfFits}})
+	require.NoError(t, err)
+	assert.Len(t, r.Capacity.Stuck, 1)
+}
+
 func TestFirstLineOfReport(t *testing.T) {
 	for want, r := range map[string]simulate.Result{
 		"the policy leaves out 2":              {Outcome: simulate.Complete, Complete: 1, Desired: 3},
 		"no node is eligible":                  {Outcome: simulate.Complete},
 		"but pods remain on 1 ineligible node": {Outcome: simulate.Stalled, Complete: 1, Desired: 1, Waits: []simulate.Wait{{Nodes: []string{"a"}}}},
+		"but pods remain on 2":                 {Outcome: simulate.Stalled, Waits: []simulate.Wait{{Nodes: []string{"a", "b"}}}},
 		"but the update failed":                {Outcome: simulate.Stalled, Complete: 1, Desired: 1},
 		"but more changes were due":            {Outcome: simulate.LimitReached, Complete: 1, Desired: 1},
 	} {

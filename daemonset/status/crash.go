@@ -137,9 +137,9 @@ func (e *evaluation) addCrash(p *Problem, pod *corev1.Pod) {
 	if (again || !since.IsZero()) && p.Cause != CrashLoop && p.Cause != BadConfig {
 		p.Cause, p.Text = CrashLoop, c.text()
 	} else {
-		p.Evidence = append(p.Evidence, c.text())
+		p.note("", c.text())
 	}
-	if c.end.Reason != "Error" && c.end.Reason != "Completed" && c.end.Reason != "Unknown" { // a reboot gives Unknown
+	if c.end.Reason != "Error" && c.end.Reason != "Completed" && !strings.HasSuffix(c.end.Reason, "Unknown") { // a reboot gives Unknown
 		p.Reason = plain.Clip(c.end.Reason)
 	}
 }

@@ -113,6 +113,20 @@ func restarted(count int32, ran, waited, up time.Duration) step {
 	}
 }
 
+// Users compare problems with ==.
+var _ map[status.Problem]bool
+
+// rolledBack adds a later revision that was undone, and a node that has a new ready pod again.
+func rolledBack(o *daemonset.Objects) {
+	bad, pod := o.Revisions[0].DeepCopy(), o.Pods[0].DeepCopy()
+	bad.Name, bad.Data.Raw, bad.CreationTimestamp = "bad", []byte("{}"), ago(time.Hour)
+	bad.Labels[appsv1.ControllerRevisionHashLabelKey] = "bad"
+	o.Revisions[0].Revision = 3
+	pod.Name, pod.UID, pod.Spec.NodeName, pod.CreationTimestamp = "q", "q", "b", ago(9*time.Second)
+	pod.Status.Conditions[0].Status = corev1.ConditionTrue
+	o.Revisions, o.Pods, o.Nodes = append(o.Revisions, bad), append(o.Pods, pod), append(o.Nodes, plantest.Node("b"))
+}
+
 func endedWith(reason string, code int32) step {
 	return func(o *daemonset.Objects) {
 		end := o.Pods[0].Status.ContainerStatuses[0].LastTerminationState.Terminated
@@ -203,6 +217,8 @@ func TestDiagnosis(t *testing.T) {
 		{"crash every 15 minutes", []step{restarted(3, 15*minute, 0, 14*minute), ready}, "Stalled CrashLoop (OOMKilled)"},
 		{"one crash after 15 minutes", []step{restarted(3, 15*minute, 0, minute), ready, oldPod}, "Complete"},
 		{"slow crashes are over", []step{restarted(3, 11*minute, 0, 25*minute), ready}, "Complete"},
+		{"rejections before a rollback", []step{rolledBack, rejections(3), pending, young}, "Waiting PodNotReady"},
+		{"lost container", []step{restarted(1, 50*minute, 0, 0), endedWith("ContainerStatusUnknown", 137)}, "Waiting PodNotReady"},
 		{"reboot", []step{restarted(1, 50*minute, 0, 0), endedWith("Unknown", 255)}, "Waiting PodNotReady"},
 		{"container exits", []step{loop, endedWith("Completed", 0)}, "Stalled CrashLoop"},
 		{"liveness probe", []step{loop, endedWith("Error", 137), podEvent("Unhealthy: Liveness probe failed", 0)}, "Stalled CrashLoop (Unhealthy)"},
@@ -265,7 +281,7 @@ func BenchmarkEvents(b *testing.B) {
 		}
 		b.Run(fmt.Sprint(events), func(b *testing.B) {
 			for b.Loop() {
-				require.Len(b, status.FromPlan(s, plan, status.Options{}).Problems[4999].Evidence, min(events, 1))
+				require.Equal(b, events > 0, status.FromPlan(s, plan, status.Options{}).Problems[4999].Evidence != "")
 			}
 		})
 	}

@@ -139,7 +139,7 @@ func (e *evaluation) podEvent(pod *corev1.Pod, since time.Time, patterns ...stri
 // cite adds the result of podEvent to the evidence. A warning also gives the reason, if the problem has none.
 func (e *evaluation) cite(p *Problem, pod *corev1.Pod, since time.Time, patterns ...string) {
 	if v, ok := e.podEvent(pod, since, patterns...); ok {
-		p.Evidence = append(p.Evidence, v.text())
+		p.note("", v.text())
 		if v.Type != corev1.EventTypeNormal {
 			p.Reason = cmp.Or(p.Reason, v.Reason)
 		}

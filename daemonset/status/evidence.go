@@ -63,7 +63,7 @@ func (e *evaluation) addEnd(p *Problem, pod *corev1.Pod) {
 
 // note adds evidence. The first reason stays.
 func (p *Problem) note(reason, evidence string) {
-	p.Reason, p.Evidence = cmp.Or(p.Reason, reason), append(p.Evidence, oneLine(evidence))
+	p.Reason, p.Evidence = cmp.Or(p.Reason, reason), strings.TrimPrefix(p.Evidence+"\n"+oneLine(evidence), "\n")
 }
 
 func (e *evaluation) addScheduling(p *Problem, pod *corev1.Pod) {
@@ -149,7 +149,7 @@ func (e *evaluation) addSetup(p *Problem, pod *corev1.Pod) {
 	e.cite(p, pod, since, "Pulling", "Failed", "FailedCreatePodSandBox", "FailedPodSandBoxStatus", "NetworkNotReady",
 		"FailedMount", "FailedAttachVolume", "FailedMapVolume", "FailedMountOnFilesystemMismatch", "VolumePermissionChangeInProgress",
 		"FailedCreatePodContainer", "FailedPrepareDynamicResources", "FailedNodeDeclaredFeaturesCheck", "FailedSync", "FailedValidation")
-	if p.Reason == "FailedMount" && !strings.Contains(p.Evidence[len(p.Evidence)-1], "MountVolume.") { // only a timeout
+	if p.Reason == "FailedMount" && !strings.Contains(p.Evidence, "MountVolume.") { // only a timeout
 		e.cite(p, pod, since, "FailedMount MountVolume.", "FailedAttachVolume", "FailedMapVolume")
 	}
 }
@@ -164,7 +164,7 @@ func unreadyContainer(pod *corev1.Pod) (name string, started time.Time) {
 	return "", time.Time{}
 }
 
-// addNodeState makes a node that is down the cause. A node that only lacks its pod network cannot stop a pod in the host network.
+// addNodeState makes a node that is down the cause, unless the pod may be the network agent that broke the node.
 func (e *evaluation) addNodeState(p *Problem, pod *corev1.Pod) {
 	c, down := downCondition(e.Nodes[p.Node])
 	switch {

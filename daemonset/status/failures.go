@@ -31,7 +31,7 @@ func (e *evaluation) addFailures(p *Problem, pod *corev1.Pod) bool {
 		return false
 	}
 	if p.Cause == Failing {
-		p.Evidence = append(p.Evidence, series.Text)
+		p.note("", series.Text)
 	} else {
 		p.Cause, p.Text = Failing, series.Text
 	}
@@ -108,8 +108,8 @@ func (e *evaluation) countFailures(list []event, start time.Time) (count int, si
 	return max(count, len(pods)), since
 }
 
-// inBackoff reports whether earlier pods failed before this one. A dump has no backoff, but only that makes a controller
-// keep a rejected pod that it has counted.
+// inBackoff reports whether earlier pods failed on the node. A dump contains no backoff. A rejected pod that the stored
+// status counts implies one, because the controller otherwise deletes it at once.
 func (e *evaluation) inBackoff(node string, pod *corev1.Pod) bool {
 	if _, ok := e.backoffOf(node); ok {
 		return true

@@ -7,7 +7,7 @@ import (
 )
 
 // nextStep says what the user can do. It is empty while a pod starts or stops normally. A command comes last, so that users
-// can copy it.
+// can copy it. Advice can end with $NAME, which becomes a kubectl command.
 func (e *evaluation) nextStep(p *Problem) string {
 	normal := slices.Contains([]Cause{Unscheduled, NotStarted, NotReady, StillTerminating}, p.Cause) &&
 		slices.Contains([]string{"", "Unhealthy", "ReadinessGatesNotReady", "Finalizers"}, p.Reason)
@@ -38,7 +38,7 @@ func (e *evaluation) nextStep(p *Problem) string {
 
 // specialAdvice covers the problems for which the usual advice does not help.
 func specialAdvice(p *Problem) string {
-	text := strings.ToLower(p.Text + strings.Join(p.Evidence, " "))
+	text := strings.ToLower(p.Text + p.Evidence)
 	switch {
 	case p.Cause == CrashLoop && p.Reason == "Unhealthy":
 		return "Check the probe and its time limits, and read the log: $previous"

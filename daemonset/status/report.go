@@ -100,10 +100,10 @@ type Problem struct {
 	WasReady bool      `json:"again,omitempty"` // the pod was ready before, so the problem is not its start
 
 	// Reason refines the cause in one word, mostly one of Kubernetes, such as OOMKilled, FailedMount or PodSecurity. It can be empty.
-	Reason    string   `json:"reason,omitempty"`
-	Container string   `json:"container,omitempty"` // the container whose log can say more
-	Evidence  []string `json:"evidence,omitempty"`  // what objects and events show besides Text
-	Next      string   `json:"next,omitempty"`      // what the user can do; empty while the pod starts or stops normally
+	Reason    string `json:"reason,omitempty"`
+	Container string `json:"container,omitempty"` // the container whose log can say more
+	Evidence  string `json:"evidence,omitempty"`  // what objects and events show besides Text, one item per line
+	Next      string `json:"next,omitempty"`      // what the user can do; empty while the pod starts or stops normally
 }
 
 // Counts contains numbers of nodes or pods. The first seven are those in the status of the DaemonSet after the plan. Of

@@ -25,8 +25,8 @@ func (p Problem) brief() []string { return []string{p.details()} }
 // Lines returns the problem as text for people. The evidence and the next step follow the first line, and are indented.
 func (p Problem) Lines() []string {
 	lines := []string{plain.Printable(p.details())}
-	for _, text := range p.Evidence {
-		lines = append(lines, "  evidence: "+plain.Printable(text))
+	for text := range strings.Lines(p.Evidence) {
+		lines = append(lines, "  evidence: "+plain.Printable(strings.TrimSpace(text)))
 	}
 	if p.Next != "" {
 		lines = append(lines, "  next: "+plain.Printable(p.Next))

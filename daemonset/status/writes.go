@@ -5,6 +5,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
@@ -26,6 +27,7 @@ func (e *evaluation) readWrites() {
 		w.creates[c.Node] = true
 	}
 	w.templateSince = latest(e.ds.CreationTimestamp.Time, e.revisionTime())
+	w.templateSince = latest(w.templateSince, e.rollbackTime(w.templateSince))
 	created, minReady := w.templateSince, time.Duration(e.ds.Spec.MinReadySeconds)*time.Second
 	for i := range e.plan.Nodes {
 		for _, r := range e.plan.Nodes[i].Pods {
@@ -44,6 +46,28 @@ func (e *evaluation) readWrites() {
 	w.remove = e.refusal(DeleteRefused, "FailedDelete", "SuccessfulDelete", created)
 }
 
+// rollbackTime estimates when a revision of the given age became current again, or returns zero. A rollback stores no time.
+// It follows the newest revision, and precedes the first ready pod after that.
+func (e *evaluation) rollbackTime(created time.Time) time.Time {
+	var undone, first time.Time
+	for _, r := range e.snapshot.Objects.Revisions {
+		if r != nil && metav1.IsControlledBy(r, e.ds) && r.CreationTimestamp.After(created) {
+			undone = latest(undone, r.CreationTimestamp.Time)
+		}
+	}
+	if undone.IsZero() {
+		return undone
+	}
+	for i := range e.plan.Nodes {
+		for _, r := range e.plan.Nodes[i].Pods {
+			if pod := e.Pods[r.Ref]; pod != nil && r.Updated && r.Health != rollout.NotReady && pod.CreationTimestamp.After(undone) {
+				first = earliest(first, pod.CreationTimestamp.Time)
+			}
+		}
+	}
+	return latest(undone, first)
+}
+
 // refusal returns what the events with the reason failed say. Those before the last success are superseded.
 func (e *evaluation) refusal(cause Cause, failed, succeeded string, success time.Time) Problem {
 	if v, ok := newest(e.events.ofOwner, func(v event) bool { return v.Reason == succeeded }); ok {
@@ -60,7 +84,7 @@ func (e *evaluation) refusal(cause Cause, failed, succeeded string, success time
 			since = v.first
 		}
 	}
-	p := Problem{Cause: cause, Text: oneLine(last.Message), Since: latest(since, success), Evidence: []string{last.source()}}
+	p := Problem{Cause: cause, Text: oneLine(last.Message), Since: latest(since, success), Evidence: last.source()}
 	p.Reason, p.Next = refuser(last.Message)
 	return p
 }
@@ -83,7 +107,7 @@ func (e *evaluation) writeProblem(report *daemonset.NodeReport) (Problem, bool) 
 		}
 		return e.overdueCreate(report, node)
 	}
-	p.Node, p.Since, p.Evidence = report.Name, latest(p.Since, node.CreationTimestamp.Time), slices.Clone(p.Evidence)
+	p.Node, p.Since = report.Name, latest(p.Since, node.CreationTimestamp.Time)
 	return p, p.Cause != ""
 }
 

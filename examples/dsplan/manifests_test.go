@@ -70,5 +70,5 @@ func TestDiffNamesShortages(t *testing.T) {
 	large := editedCase(t, "with-same.yaml") + "        resources: {requests: {cpu: 8}}\n"
 	const cause = "insufficient cpu: 8 requested, 6 missing"
 	assert.Contains(t, dsplan(large, "diff", "-f", live, "-with", "-").out, "3 nodes (n1, n2, n3): "+cause+"\nnote: ")
-	assert.Contains(t, dsplan(large, "diff", "-f", live, "-with", "-", "-o", "json").out, `"blocked":[{"node":"n1","cause":"`+cause)
+	assert.Contains(t, dsplan(large, "diff", "-f", live, "-with", "-", "-o", "json").out, `"stuck":[{"node":"n1","cause":"`+cause)
 }

@@ -18,7 +18,6 @@ type Result int
 // The results.
 const (
 	Fits     Result = iota
-	Unknown         // nothing prevents the pod, but the node does not show a resource that it needs
 	Preempts        // the pod fits when Answer.Victims are deleted
 	NoRoom          // the pod stays pending
 	Rejected        // the kubelet fails the pod
@@ -26,7 +25,7 @@ const (
 
 // Answer is the result of a check.
 type Answer struct {
-	Verdict  Result
+	Result   Result
 	Findings []placement.Finding // what the node lacks before any preemption
 	Victims  []*corev1.Pod       // also for Rejected, because the scheduler preempts before the kubelet decides
 	After    time.Time           // when the terminating pods are deleted whose room the pod needs; zero if it needs none
@@ -99,12 +98,10 @@ func (p *Pod) Check(node *corev1.Node, beside ...*corev1.Pod) Answer {
 		a.After = after
 	}
 	switch {
-	case a.Verdict == NoRoom && p.spec.NodeName != "":
-		a.Verdict = Rejected
-	case a.Verdict != NoRoom && len(pressure) > 0:
-		a.Verdict, a.Findings = Rejected, pressure
-	case a.Verdict == Fits && p.cluster.unknownNodes[node.Name]:
-		a.Verdict = Unknown
+	case a.Result == NoRoom && p.spec.NodeName != "":
+		a.Result = Rejected
+	case a.Result != NoRoom && len(pressure) > 0:
+		a.Result, a.Findings = Rejected, pressure
 	}
 	return a
 }

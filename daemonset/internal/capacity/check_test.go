@@ -52,7 +52,7 @@ func TestCheck(t *testing.T) {
 		"never terminates":      {spec: all, pods: []string{half + "metadata: {deletionTimestamp: '2026-01-01T11:00:00Z'}"}, want: capacity.NoRoom},
 		"nominated":             {spec: all, pods: []string{"spec: {" + all + "}, status: {nominatedNodeName: node}"}, want: capacity.NoRoom},
 		"host port":             {spec: port, pods: []string{on(port)}, want: capacity.NoRoom, text: "host port TCP"},
-		"unknown size":          {spec: all, node: "allocatable: {pods: 9}", want: capacity.Unknown, text: "resources of 1 node"},
+		"unknown size":          {spec: all, node: "allocatable: {pods: 9}", want: capacity.Fits, text: "resources of 1 node"},
 		"no device":             {spec: cpu("1, a.example/gpu: 1"), want: capacity.NoRoom},
 		"critical is too large": {spec: cpu("8") + critical, pods: []string{half}, want: capacity.NoRoom},
 		"lowest priority goes":  {spec: cpu("1") + critical, pods: []string{half, on(cpu("1") + "priority: 5")}, want: capacity.Preempts, text: "[p0]"},
@@ -89,7 +89,7 @@ func TestCheck(t *testing.T) {
 			for _, pod := range a.Victims {
 				victims = append(victims, pod.Name)
 			}
-			assert.Equal(t, tt.want, a.Verdict)
+			assert.Equal(t, tt.want, a.Result)
 			assert.Contains(t, fmt.Sprint(a.Cause(), victims, a.After.UTC(), c.Notes()), tt.text)
 		})
 	}

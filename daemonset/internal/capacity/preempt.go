@@ -13,7 +13,7 @@ import (
 
 // preempt removes all pods with a lower priority. Then it puts back those that leave enough room, the most important first.
 func (p *Pod) preempt(node *corev1.Node, used *fit.Occupancy, pods []*corev1.Pod, lacks []placement.Finding) Answer {
-	a := Answer{Verdict: NoRoom, Findings: lacks}
+	a := Answer{Result: NoRoom, Findings: lacks}
 	priority := p.priorityOf(&corev1.Pod{Spec: *p.spec})
 	if !p.canPreempt(priority, lacks) {
 		return a
@@ -42,7 +42,7 @@ func (p *Pod) preempt(node *corev1.Node, used *fit.Occupancy, pods []*corev1.Pod
 	}
 	p.cluster.notes["The cluster can preempt other pods than these, for example because of disruption budgets. "+
 		"Replacements of preempted pods are not counted."] = true
-	a.Verdict = Preempts
+	a.Result = Preempts
 	return a
 }
 

@@ -106,11 +106,11 @@ func (s *simulation) simulate(ctx context.Context, ds dump.DaemonSet) {
 	}
 }
 
-// ignoredFaults returns a note if the cluster does not make the writes that always succeed in the model.
+// ignoredFaults returns a note if the cluster refuses writes that always succeed in the model.
 func (s *simulation) ignoredFaults(ds dump.DaemonSet) []string {
 	report, _ := status.FromSnapshot(daemonset.Snapshot{Objects: ds.Objects, Now: s.now}, status.Options{Plan: s.options.Plan}) // Run reports errors
 	for _, p := range report.Problems {
-		if p.Cause == status.CreateRefused || p.Cause == status.DeleteRefused || p.Cause == status.NotCreated {
+		if p.Cause == status.CreateRefused || p.Cause == status.DeleteRefused {
 			return []string{"The dump shows " + p.Label() + ". This outcome assumes that you correct that first. See dsplan status."}
 		}
 	}
