@@ -3,6 +3,7 @@ package status
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -139,7 +140,7 @@ func (e *evaluation) addCrash(p *Problem, pod *corev1.Pod) {
 	} else {
 		p.note("", c.text())
 	}
-	if c.end.Reason != "Error" && c.end.Reason != "Completed" && !strings.HasSuffix(c.end.Reason, "Unknown") { // a reboot gives Unknown
+	if !slices.Contains([]string{"Error", "Completed", "Unknown", "ContainerStatusUnknown"}, c.end.Reason) { // a reboot gives Unknown
 		p.Reason = plain.Clip(c.end.Reason)
 	}
 }

@@ -9,11 +9,7 @@ import (
 // nextStep says what the user can do. It is empty while a pod starts or stops normally. A command comes last, so that users
 // can copy it. Advice can end with $NAME, which becomes a kubectl command.
 func (e *evaluation) nextStep(p *Problem) string {
-	normal := slices.Contains([]Cause{Unscheduled, NotStarted, NotReady, StillTerminating}, p.Cause) &&
-		slices.Contains([]string{"", "Unhealthy", "ReadinessGatesNotReady", "Finalizers"}, p.Reason)
-	node := e.Nodes[p.Node]
-	joins := p.Cause == NodeDown && !p.WasReady && node != nil && e.isRecent(node.CreationTimestamp.Time)
-	if (normal || joins) && !p.Overdue {
+	if e.isNormal(p) && !p.Overdue {
 		return ""
 	}
 	namespace, container := "--namespace "+e.ds.Namespace, " --all-containers"
@@ -34,6 +30,15 @@ func (e *evaluation) nextStep(p *Problem) string {
 		return advice + "kubectl get events " + namespace + " --field-selector involvedObject.name=" + e.ds.Name
 	}
 	return advice
+}
+
+// isNormal reports whether a healthy pod or a new node also passes through this state.
+func (e *evaluation) isNormal(p *Problem) bool {
+	normal := slices.Contains([]Cause{Unscheduled, NotStarted, NotReady, StillTerminating}, p.Cause) &&
+		slices.Contains([]string{"", "Unhealthy", "ReadinessGatesNotReady", "Finalizers"}, p.Reason)
+	node := e.Nodes[p.Node]
+	joins := p.Cause == NodeDown && !p.WasReady && node != nil && e.isRecent(node.CreationTimestamp.Time)
+	return normal || joins
 }
 
 // specialAdvice covers the problems for which the usual advice does not help.
