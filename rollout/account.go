@@ -24,12 +24,13 @@ type Account struct {
 	Stage   int    `json:"stage,omitempty"`   // the open stage, from 1; zero if none is open
 	Stages  int    `json:"stages,omitempty"`  // the number of stages
 
-	Members    int `json:"members,omitempty"` // of the open stage
-	Baked      int `json:"baked,omitempty"`   // members on which the update is complete
-	Updated    int `json:"updated"`           // working nodes with an available updated pod
-	Incomplete int `json:"incomplete"`        // nodes for which the update waits
-	Outdated   int `json:"outdated"`          // nodes on which the update has not started
-	Failed     int `json:"failed,omitempty"`  // failing nodes, and those that the record remembers
+	Members    int `json:"members,omitempty"`  // of the open stage
+	Baked      int `json:"baked,omitempty"`    // members on which the update is complete
+	Updated    int `json:"updated"`            // working nodes with an available updated pod
+	Incomplete int `json:"incomplete"`         // nodes for which the update waits
+	Outdated   int `json:"outdated"`           // nodes on which the update has not started
+	Failed     int `json:"failed,omitempty"`   // failing nodes, and those that the record remembers
+	Reserved   int `json:"reserved,omitempty"` // nodes that use the budget only because of Terms.UsesBudget
 	// NeedsRestart means that no new pod can clear a failed node, for example because it was removed.
 	NeedsRestart bool `json:"needsRestart,omitempty"`
 
@@ -43,7 +44,7 @@ func (t *Totals) Account(in *Input) Account {
 	account := Account{
 		Reason: t.firstWait(), WayBack: a.IsWayBack(), Stages: len(a.Rules.Stages),
 		Members: t.nodes[isMember], Baked: t.nodes[isBaked], Updated: t.nodes[isUpdated], Incomplete: t.nodes[isIncomplete],
-		Outdated: t.progress.Outdated, Failed: len(a.Record.Failed) + t.nodes[failsNewly],
+		Outdated: t.progress.Outdated, Failed: len(a.Record.Failed) + t.nodes[failsNewly], Reserved: t.reserved,
 		NeedsRestart: t.nodes[canRetry] < len(a.Record.Failed), LeftOut: t.leftOut.sorted(), NeedHelp: t.needHelp.sorted(),
 	}
 	if a.openStage() != nil {

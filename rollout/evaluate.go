@@ -53,6 +53,8 @@ const (
 	LimitEarly   // as LimitTurn, but one broken pod updates if the open stage needs its share of the budget
 	LimitTurn    // no node takes the step, because an earlier stage is open
 
+	LimitReserved // the budget without the nodes of Terms.UsesBudget, because the node is one of them; it needs no Attempt
+
 	numLimits
 )
 
@@ -216,7 +218,7 @@ func (u *NodeUpdate) Recheck() time.Time {
 }
 
 func (u *NodeUpdate) needsBudget() bool {
-	return u.Limit == LimitBudget || u.Limit == LimitInPlace || u.Limit == LimitSurplus
+	return u.Limit == LimitBudget || u.Limit == LimitInPlace || u.Limit == LimitSurplus || u.Limit == LimitReserved
 }
 
 // starts reports whether the step begins the update of the node. A surge that has started always continues.

@@ -35,6 +35,10 @@ type Terms struct {
 	Pending bool      // the update is not complete on the node, although the updated pod is available
 	Failed  bool      // the update failed on the node; see Progress.Failed
 	Until   time.Time // when the terms change although the node and its pods do not; zero means never
+
+	// UsesBudget makes an eligible node count against every budget, although its pod is available. The update of the node itself
+	// waits only for nodes that are really unavailable. Exempt takes precedence.
+	UsesBudget bool
 }
 
 // Pace limits the whole update. Each field can only restrict it. The zero value means what Kubernetes does.
@@ -93,6 +97,7 @@ func (p *Progress) add(o *Progress, by int) {
 type policyResult struct {
 	terms    Terms
 	eligible bool     // or reached
+	reserved bool     // the node uses the budget only because of Terms.UsesBudget
 	progress Progress // what the node adds to the Progress of the update
 
 	// These fields need an Attempt.
@@ -115,6 +120,7 @@ func (in *Input) applyPolicy(n *Node, u *NodeUpdate) {
 	} else if n.Eligible {
 		result.progress = progressOf(n.Pods, terms)
 	}
+	result.reserve(u)
 	for ; u != nil; u = u.More {
 		u.policy = result
 		if terms.Exempt {
@@ -126,6 +132,17 @@ func (in *Input) applyPolicy(n *Node, u *NodeUpdate) {
 		if wait != "" && u.starts() {
 			u.wait(wait)
 		}
+	}
+}
+
+// reserve applies Terms.UsesBudget.
+func (r *policyResult) reserve(u *NodeUpdate) {
+	if !r.terms.UsesBudget || r.terms.Exempt || !r.eligible || u.UsesBudget || r.progress.Unavailable > 0 {
+		return
+	}
+	r.reserved, u.UsesBudget = true, true
+	if u.Limit == LimitBudget || u.Limit == LimitInPlace {
+		u.Limit = LimitReserved
 	}
 }
 
@@ -187,13 +204,14 @@ func All(policies ...Policy) Policy {
 
 func (t Terms) and(o Terms) Terms {
 	return Terms{
-		Rank:    t.Rank + o.Rank,
-		Group:   cmp.Or(t.Group, o.Group),
-		Wait:    cmp.Or(t.Wait, o.Wait),
-		Exempt:  t.Exempt || o.Exempt,
-		Pending: t.Pending || o.Pending,
-		Failed:  t.Failed || o.Failed,
-		Until:   earlier(t.Until, o.Until),
+		Rank:       t.Rank + o.Rank,
+		Group:      cmp.Or(t.Group, o.Group),
+		Wait:       cmp.Or(t.Wait, o.Wait),
+		Exempt:     t.Exempt || o.Exempt,
+		Pending:    t.Pending || o.Pending,
+		Failed:     t.Failed || o.Failed,
+		UsesBudget: t.UsesBudget || o.UsesBudget,
+		Until:      earlier(t.Until, o.Until),
 	}
 }
 

@@ -46,6 +46,25 @@ func TestDecideWithPolicy(t *testing.T) {
 			want:     []string{"wait a Paused until 12:01", "wait b Paused until 12:01", "wait c Paused until 12:01"},
 		},
 		{
+			name: "uses the budget", why: "a complete node counts, and an exempt one does not",
+			give:       []string{"a updated:Available", "b outdated:Available", "c outdated:Available", "d updated:Available"},
+			giveBudget: rollout.Budget{MaxUnavailable: 2}, giveTerms: map[string]rollout.Terms{"a": {UsesBudget: true}, "d": {UsesBudget: true, Exempt: true}},
+			want: []string{"delete b/b-0 Outdated", "wait c BudgetExhausted"},
+		},
+		{
+			name: "uses the budget and is outdated", why: "such nodes do not wait for themselves, but maxUnavailable still holds",
+			give:       []string{"a outdated:Available", "b outdated:Available", "c outdated:Available"},
+			giveBudget: rollout.Budget{MaxUnavailable: 1}, giveTerms: map[string]rollout.Terms{"b": {UsesBudget: true}, "c": {UsesBudget: true}},
+			want: []string{"delete b/b-0 Outdated", "wait a BudgetExhausted", "wait c BudgetExhausted"},
+		},
+		{
+			name: "uses the budget of its group", why: "also if all nodes of its rank are complete",
+			give:       []string{"a updated:Available", "b outdated:Available", "c outdated:Available"},
+			giveBudget: rollout.Budget{MaxUnavailable: 3}, givePace: rollout.Pace{PerGroup: 1},
+			giveTerms: map[string]rollout.Terms{"a": {Group: "x", UsesBudget: true}, "b": {Group: "x", Rank: 1}, "c": {Group: "y"}},
+			want:      []string{"delete c/c-0 Outdated", "wait b GroupLimitReached"},
+		},
+		{
 			name: "pause with surge", why: "a surge that has started continues",
 			give:       []string{"a outdated:Available updated:Available", "b outdated:Available updated:Ready", "c outdated:Available"},
 			giveBudget: rollout.Budget{MaxSurge: 3}, givePace: rollout.Pace{Partition: rollout.AllNodes},

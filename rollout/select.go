@@ -9,7 +9,7 @@ import (
 // Select decides how many nodes can take their step now, and returns their number. It does not read in.Nodes.
 func (t *Totals) Select(in *Input) int {
 	t.buckets = slices.DeleteFunc(t.buckets, func(b *bucket) bool { // ranks and groups can change often
-		return b.incomplete == 0 && b.steps == [numLimits]int{}
+		return b.incomplete == 0 && b.unavailable == 0 && b.steps == [numLimits]int{}
 	})
 	t.readPace(in)
 	t.selected = 0
@@ -55,6 +55,7 @@ type selection struct {
 	ordinary     quota  // for all steps except repairs
 	surplus      quota  // for steps of LimitSurplus
 	remaining    budget // what the unavailable nodes leave
+	forReserved  budget // the same, without the nodes of Terms.UsesBudget
 	afterReached budget // what the unavailable reached nodes leave
 }
 
@@ -90,6 +91,9 @@ func (t *Totals) newSelection(in *Input) selection {
 	s.remaining = t.budgetOf(in.budget()-t.usesBudget, t.unavailable, func(b *bucket) int { return b.unavailable })
 	if in.Budget.MaxSurge > 0 && t.pace.Budget > 0 && t.progress.Unavailable >= t.pace.Budget { // maxSurge can be full too
 		s.remaining.all.reason = TooManyUnavailable
+	}
+	if t.reserved > 0 {
+		s.forReserved = t.budgetOf(in.budget()-t.usesBudget+t.reserved, t.unavailable-t.reserved, func(b *bucket) int { return b.unavailable - b.reserved })
 	}
 	if slices.ContainsFunc(t.buckets, func(b *bucket) bool { return b.steps[LimitReached] > 0 }) {
 		disrupted := t.nodes[isDisrupted]
@@ -130,6 +134,7 @@ func (t *Totals) allowSteps(s *selection, b *bucket) {
 	rank, group := t.rankQuota(s, b), s.remaining.group(b.group)
 	t.allow(b, LimitNone)
 	started := t.allow(b, LimitRepair, rank)
+	started += t.allow(b, LimitReserved, rank, &s.ordinary, s.forReserved.group(b.group), &s.forReserved.all)
 	started += t.allow(b, LimitBudget, rank, &s.ordinary, group, &s.remaining.all)
 	started += t.allow(b, LimitInPlace, rank, &s.ordinary, group, &s.remaining.all)
 	started += t.allow(b, LimitPolicy, rank, &s.ordinary)
@@ -143,7 +148,7 @@ func (t *Totals) allowUnready(s *selection, a *Attempt) {
 	stageWaits := false
 	for _, b := range t.buckets {
 		t.allow(b, LimitReached, t.rankQuota(s, b), &s.ordinary, s.afterReached.group(b.group), &s.afterReached.all)
-		stageWaits = stageWaits || b.steps[LimitBudget]+b.steps[LimitInPlace] > 0
+		stageWaits = stageWaits || b.steps[LimitBudget]+b.steps[LimitInPlace]+b.steps[LimitReserved] > 0
 	}
 	closed := quota{0, t.turnReason(a, s.start)}
 	early := closed

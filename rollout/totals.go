@@ -17,6 +17,7 @@ type Totals struct {
 	progress    Progress
 	started     int            // nodes on which the update has started
 	unavailable int            // nodes that Pace.Budget limits
+	reserved    int            // those of them that count only because of Terms.UsesBudget
 	groupSizes  map[string]int // by Terms.Group; buckets forget complete nodes
 
 	evidence // only with an Attempt
@@ -35,6 +36,7 @@ type bucket struct {
 	pending      int            // incomplete nodes that become complete by themselves
 	pendingUntil time.Time      // when the last of them becomes complete; Remove does not change it
 	unavailable  int            // nodes that Pace.PerGroup limits
+	reserved     int            // as in Totals
 	disrupted    int            // reached nodes that are not complete
 	steps        [numLimits]int // nodes that need a step
 	ineligible   [numLimits]int // nodes in steps that are not eligible; see NodeUpdate.leavesIneligible
@@ -65,6 +67,8 @@ func (t *Totals) count(u *NodeUpdate, by int) {
 			}
 			unavailable := by * max(p.progress.Unavailable, toInt(u.UsesBudget)) // a node with a surge pod uses the budget
 			b.disrupted += by * toInt(p.facts.has(isDisrupted))
+			b.reserved += by * toInt(p.reserved)
+			t.reserved += by * toInt(p.reserved)
 			b.unavailable += unavailable
 			t.unavailable += unavailable
 		}

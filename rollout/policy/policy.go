@@ -74,6 +74,16 @@ func PerGroup(label string, nodes int) rollout.Policy {
 	return p
 }
 
+// CountCordoned makes cordoned nodes use the budget, so that maintenance and the update together stay within it.
+func CountCordoned() rollout.Policy {
+	p := rollout.Policy{Rules: rollout.Rules{LimitDamage: true}}
+	p.Node = func(node *corev1.Node, _ []rollout.Pod, _ time.Time) rollout.Terms {
+		isCordon := func(t corev1.Taint) bool { return t.Key == corev1.TaintNodeUnschedulable } // caches can trim the field
+		return rollout.Terms{UsesBudget: node.Spec.Unschedulable || slices.ContainsFunc(node.Spec.Taints, isCordon)}
+	}
+	return p
+}
+
 // SkipDown leaves out nodes that were down before the update reached them, and does not count them as unavailable. A node
 // that goes down later does count, so that an update that breaks nodes stops.
 func SkipDown() rollout.Policy {

@@ -43,6 +43,8 @@ type Spec struct {
 	MaxFailed      *FailureSpec        `json:"maxFailed,omitempty"`
 	KeepStable     bool                `json:"keepStable,omitempty"` // see KeepStable
 
+	CountCordonedNodes bool `json:"countCordonedNodes,omitempty"` // see CountCordoned
+
 	// WaveSelectors replaces Waves. Parse sets it if a wave has matchLabels or matchExpressions.
 	WaveSelectors []metav1.LabelSelector `json:"waveSelectors,omitempty"`
 }
@@ -157,6 +159,9 @@ func (b *builder) addSwitches(s *Spec) {
 	}
 	if s.SkipDownNodes {
 		b.add(SkipDown())
+	}
+	if s.CountCordonedNodes {
+		b.add(CountCordoned())
 	}
 	if s.KeepStable {
 		b.add(KeepStable())
