@@ -28,6 +28,7 @@ type T interface {
 //
 //	UPDATE_GOLDEN=1 go test -v ./...
 //
+// The values 0, false, no and off count as not set.
 // Review the changes before you commit them, because a changed file is changed behaviour.
 func Golden(t T, file string, plan daemonset.Plan) {
 	t.Helper()
@@ -44,7 +45,7 @@ func GoldenText(t T, file, got string) {
 	case err != nil && !missing:
 		t.Fatalf("plantest: %v", err)
 	case !missing && got == want:
-	case os.Getenv("UPDATE_GOLDEN") != "":
+	case updating():
 		if err := write(file, got); err != nil {
 			t.Fatalf("plantest: %v", err)
 		}
@@ -106,4 +107,12 @@ func Compute(t T, s daemonset.Snapshot) daemonset.Plan {
 		t.Fatalf("plantest: %v", err)
 	}
 	return plan
+}
+
+func updating() bool {
+	switch strings.ToLower(strings.TrimSpace(os.Getenv("UPDATE_GOLDEN"))) {
+	case "", "0", "false", "no", "off":
+		return false
+	}
+	return true
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/plantest"
@@ -130,4 +131,23 @@ func TestCompute(t *testing.T) {
 	plantest.Compute(r, s)
 	require.Len(t, r.fatals, 1)
 	assert.Contains(t, r.fatals[0], "selector")
+}
+
+func TestUpdateOff(t *testing.T) {
+	for _, value := range []string{"", "0", "False", "no", "off"} {
+		t.Setenv("UPDATE_GOLDEN", value)
+		file, got := filepath.Join(t.TempDir(), "a"), recorder{}
+		plantest.GoldenText(&got, file, "text")
+		assert.NoFileExists(t, file, value)
+		assert.Len(t, got.fatals, 1, value)
+	}
+}
+
+func TestSchedulingOptions(t *testing.T) {
+	affinity := &corev1.Affinity{NodeAffinity: &corev1.NodeAffinity{}}
+	spec := plantest.DaemonSet("a/b", plantest.Request("cpu", "2"), plantest.HostPort(80), plantest.Affinity(affinity)).Spec.Template.Spec
+	assert.Equal(t, "2", spec.Containers[0].Resources.Requests.Cpu().String())
+	assert.Equal(t, int32(80), spec.Containers[0].Ports[0].HostPort)
+	assert.Equal(t, affinity, spec.Affinity)
+	assert.Equal(t, "1", plantest.Node("n", plantest.Capacity("cpu", "1")).Status.Allocatable.Cpu().String())
 }

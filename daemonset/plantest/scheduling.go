@@ -1,0 +1,39 @@
+package plantest
+
+import (
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+)
+
+// Request sets a request of the first container to a quantity such as "500m".
+func Request(name corev1.ResourceName, quantity string) DaemonSetOption {
+	return func(ds *appsv1.DaemonSet) {
+		r := &ds.Spec.Template.Spec.Containers[0].Resources
+		if r.Requests == nil {
+			r.Requests = corev1.ResourceList{}
+		}
+		r.Requests[name] = resource.MustParse(quantity)
+	}
+}
+
+// HostPort adds a TCP host port to the first container.
+func HostPort(port int32) DaemonSetOption {
+	return func(ds *appsv1.DaemonSet) {
+		c := &ds.Spec.Template.Spec.Containers[0]
+		c.Ports = append(c.Ports, corev1.ContainerPort{ContainerPort: port, HostPort: port, Protocol: corev1.ProtocolTCP})
+	}
+}
+
+// Affinity sets the affinity of the template.
+func Affinity(affinity *corev1.Affinity) DaemonSetOption {
+	return func(ds *appsv1.DaemonSet) { ds.Spec.Template.Spec.Affinity = affinity.DeepCopy() }
+}
+
+// Capacity sets how much of a resource the node has. All of it is allocatable.
+func Capacity(name corev1.ResourceName, quantity string) NodeOption {
+	return func(node *corev1.Node) {
+		node.Status.Capacity[name] = resource.MustParse(quantity)
+		node.Status.Allocatable[name] = resource.MustParse(quantity)
+	}
+}
