@@ -151,3 +151,10 @@ func TestSchedulingOptions(t *testing.T) {
 	assert.Equal(t, affinity, spec.Affinity)
 	assert.Equal(t, "1", plantest.Node("n", plantest.Capacity("cpu", "1")).Status.Allocatable.Cpu().String())
 }
+
+func TestOwnedBy(t *testing.T) {
+	ds := plantest.DaemonSet("a/b")
+	s := plantest.Snapshot(ds, ds, plantest.Node("n"), plantest.Pod(ds, "n", plantest.OwnedBy("batch/v1", "Job", "j")))
+	assert.Equal(t, int32(1), s.Objects.DaemonSet.Status.DesiredNumberScheduled)
+	assert.Zero(t, s.Objects.DaemonSet.Status.CurrentNumberScheduled)
+}

@@ -89,3 +89,14 @@ func Terminating() PodOption {
 		pod.DeletionTimestamp = &at
 	}
 }
+
+// OwnedBy gives the pod another controller, for example "apps/v1", "ReplicaSet", "web".
+func OwnedBy(apiVersion, kind, name string) PodOption {
+	return func(pod *corev1.Pod) {
+		controller := true
+		delete(pod.Labels, appsv1.ControllerRevisionHashLabelKey)
+		pod.OwnerReferences = []metav1.OwnerReference{{
+			APIVersion: apiVersion, Kind: kind, Name: name, UID: types.UID(kind + "-" + name), Controller: &controller,
+		}}
+	}
+}
