@@ -64,6 +64,8 @@ type Reader interface {
 // A write must never change a recreated object, which has the same name and another UID. It returns a
 // Conflict error if the UID differs, and a NotFound error if no object has the name. [PatchError] helps
 // adapters with patches.
+//
+// A write that changes an object gives it a new resource version. A patch without a change keeps the version.
 type Writer interface {
 	// CreatePod creates the pod, and returns it as stored. The pod always has a name. If another pod has
 	// this name, CreatePod returns an AlreadyExists error.
@@ -96,6 +98,9 @@ type Writer interface {
 	// replaces spec.template, as kubectl rollout undo does, and contains the UID and the resource version. If the
 	// stored resource version differs, PatchDaemonSet returns a Conflict error. The Driver calls it only if a rollout
 	// policy requests a rollback, and never for a custom resource.
+	//
+	// A patch that changes the template increments the generation by one. It also increments the annotation
+	// deprecated.daemonset.template.generation, if the DaemonSet has it.
 	PatchDaemonSet(ctx context.Context, ds daemonset.Ref, strategicMergePatch []byte) (*appsv1.DaemonSet, error)
 
 	// UpdateStatus replaces the status of the DaemonSet, and returns the DaemonSet as stored. If the

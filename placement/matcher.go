@@ -34,6 +34,8 @@ type Options struct {
 	// If the template tolerates such a taint for some seconds, its pods are evicted and created again and again,
 	// as with other taints in Kubernetes.
 	OmitTolerations []string
+	// NoDaemonTolerations makes [Tolerations] add nothing. Set it to evaluate ordinary pods.
+	NoDaemonTolerations bool
 }
 
 // Matcher evaluates nodes for one pod template. It is safe for concurrent use. It keeps references to

@@ -28,7 +28,7 @@ func Tolerations(spec *corev1.PodSpec, options Options) []corev1.Toleration {
 		tolerations = append(tolerations, *spec.Tolerations[i].DeepCopy())
 	}
 	add := func(key string, effect corev1.TaintEffect) {
-		if slices.Contains(options.OmitTolerations, key) {
+		if options.NoDaemonTolerations || slices.Contains(options.OmitTolerations, key) {
 			return
 		}
 		added, replaced := corev1.Toleration{Key: key, Operator: corev1.TolerationOpExists, Effect: effect}, false

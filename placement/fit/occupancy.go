@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/daemonplan/daemonplan/placement"
@@ -14,6 +15,7 @@ import (
 // is an empty node. Several goroutines can read it at the same time, if none changes it.
 //
 // It identifies a pod by namespace and name, or by namespace and UID if the pod has no name.
+// A planned daemon pod has neither, so its DaemonSet identifies it. Other pods without both always count separately.
 type Occupancy struct {
 	pods []*podUsage // sorted by namespace and id
 }
@@ -21,6 +23,7 @@ type Occupancy struct {
 // podUsage contains what one pod uses. It is immutable.
 type podUsage struct {
 	namespace, name string
+	id              string
 	uid             types.UID
 	requests        []amount
 	ports           []hostPort
@@ -53,6 +56,7 @@ func (o *Occupancy) Add(pod *corev1.Pod) {
 	o.pods = slices.Insert(o.pods, at, &podUsage{
 		namespace: pod.Namespace,
 		name:      pod.Name,
+		id:        podID(pod),
 		uid:       pod.UID,
 		requests:  amountsOf(podRequests(pod)),
 		ports:     hostPorts(&pod.Spec),
@@ -90,14 +94,24 @@ func (o *Occupancy) Clone() *Occupancy {
 	return &Occupancy{pods: slices.Clone(o.pods)}
 }
 
-// find returns the position of pod and whether it is there. A pod without name and UID is never
-// found, because nothing identifies it.
+// find returns the position of pod and whether it is there. A pod that nothing identifies is never found.
 func (o *Occupancy) find(pod *corev1.Pod) (int, bool) {
-	id := cmp.Or(pod.Name, string(pod.UID))
+	id := podID(pod)
 	at, found := slices.BinarySearchFunc(o.pods, pod.Namespace, func(u *podUsage, namespace string) int {
-		return cmp.Or(cmp.Compare(u.namespace, namespace), cmp.Compare(cmp.Or(u.name, string(u.uid)), id))
+		return cmp.Or(cmp.Compare(u.namespace, namespace), cmp.Compare(u.id, id))
 	})
 	return at, found && id != ""
+}
+
+// podID identifies a pod within its namespace and node. It is empty if nothing does.
+func podID(pod *corev1.Pod) string {
+	if id := cmp.Or(pod.Name, string(pod.UID)); id != "" {
+		return id
+	}
+	if owner := metav1.GetControllerOfNoCopy(pod); owner != nil && owner.Kind == "DaemonSet" {
+		return owner.Name + "/" + string(owner.UID)
+	}
+	return ""
 }
 
 // request returns the request for a resource. It ignores a negative one, because that would free
