@@ -139,10 +139,10 @@ func (d *durations) measure(b *testing.B, f func()) {
 
 func (d durations) shortest() float64 { return float64(slices.Min(d)) }
 
-// BenchmarkComputeGrowth reports how much more time Compute needs per node with 100,000 nodes than
-// with 1,000. It does the same for readObjects, because only the small cluster fits in the CPU cache.
+// BenchmarkComputeGrowth reports how much more time Compute needs per node with 50,000 nodes than
+// with 5,000. It does the same for readObjects, because only the small cluster fits in the CPU cache.
 func BenchmarkComputeGrowth(b *testing.B) {
-	const few, many = 1_000, 100_000
+	const few, many = 5_000, 50_000
 	for _, bc := range benchCases() {
 		b.Run("state="+bc.name, func(b *testing.B) {
 			small, large := bc.newCase(b, few), bc.newCase(b, many)

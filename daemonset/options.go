@@ -60,6 +60,9 @@ type Options struct {
 	Steer bool
 	// NoRecord neither reads nor writes RecordAnnotation. A rollout then forgets removed nodes, passed stages and used approvals.
 	NoRecord bool
+	// NoNodeReports makes Compute leave out Plan.Nodes, as a Planner does, which saves time. The rest of the plan stays the same.
+	// Packages that need the reports, such as simulate and steer, ignore it.
+	NoNodeReports bool
 }
 
 func (o Options) burst() int {

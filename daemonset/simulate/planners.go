@@ -9,6 +9,7 @@ import (
 
 // forDaemonSet turns steering on if the DaemonSet asks for it. Options.Plan is then for the DaemonSet controller.
 func (o Options) forDaemonSet(ds *appsv1.DaemonSet) Options {
+	o.Plan.NoNodeReports = false
 	if steer.IsRequested(ds) {
 		program := steer.OptionsFor(ds, o.Plan)
 		o.Steer, o.Plan.Policy, o.Plan.NoRecord = true, program.Plan.Policy, !program.Record

@@ -32,6 +32,7 @@ func OptionsFor(ds *appsv1.DaemonSet, o daemonset.Options) Options {
 // Preview returns what happens next to any DaemonSet, for people to read. If [IsRequested] is true, the plan combines the changes
 // of the DaemonSet controller and of a program that steers. Otherwise Preview is [daemonset.Compute].
 func Preview(s daemonset.Snapshot, o daemonset.Options) (daemonset.Plan, error) {
+	o.NoNodeReports = false
 	plan, err := daemonset.Compute(s, o)
 	if err != nil || plan.Reason != "" || !IsRequested(s.Objects.DaemonSet) {
 		return plan, err

@@ -31,7 +31,7 @@ type Options struct {
 
 // PlanOptions returns the options for the plans that [Decide] takes.
 func (o Options) PlanOptions() daemonset.Options {
-	o.Plan.Steer, o.Plan.NoRecord = true, !o.Record
+	o.Plan.Steer, o.Plan.NoRecord, o.Plan.NoNodeReports = true, !o.Record, false
 	return o.Plan
 }
 

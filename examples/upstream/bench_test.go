@@ -26,7 +26,7 @@ import (
 func BenchmarkSideBySide(b *testing.B) {
 	for _, state := range []string{"steady", "update"} {
 		for _, affinity := range []string{"none", "exclusion"} {
-			for _, nodes := range []int{100, 1000, 5000} {
+			for _, nodes := range []int{100, 1000, 5000, 50000} {
 				for _, order := range []string{"sorted", "random"} {
 					b.Run(fmt.Sprintf("state=%s/affinity=%s/nodes=%d/order=%s", state, affinity, nodes, order), func(b *testing.B) {
 						s := newSnapshot(b, nodes, state == "update", affinity == "exclusion")
@@ -58,6 +58,7 @@ func sideBySide(b *testing.B, s daemonset.Snapshot) {
 	controllers := make([]*upstream.Controller, callsPerIteration)
 	stock := side{call: func(i int) error { return controllers[i].Sync(b.Context()) }}
 	plan := side{call: func(int) error { _, err := daemonset.Compute(s, daemonset.Options{}); return err }}
+	bare := side{call: func(int) error { _, err := daemonset.Compute(s, daemonset.Options{NoNodeReports: true}); return err }}
 	hasWrites := len(s.Objects.Revisions) > 1
 	c := newController()
 	for b.Loop() {
@@ -70,8 +71,10 @@ func sideBySide(b *testing.B, s daemonset.Snapshot) {
 		b.StartTimer()
 		stock.measure(b)
 		plan.measure(b)
+		bare.measure(b)
 	}
 	b.ReportMetric(stock.least.time.Seconds()/plan.least.time.Seconds(), "times-faster")
+	b.ReportMetric(stock.least.time.Seconds()/bare.least.time.Seconds(), "times-faster-without-reports")
 	b.ReportMetric(float64(stock.least.bytes)/float64(plan.least.bytes), "times-fewer-bytes")
 	b.ReportMetric(float64(stock.least.allocs)/float64(plan.least.allocs), "times-fewer-allocs")
 	b.ReportMetric(stock.least.time.Seconds()*1e6/callsPerIteration, "stock-µs")

@@ -26,6 +26,7 @@ func WithReports(s daemonset.Snapshot, p daemonset.Plan, o daemonset.Options) da
 		o.Policy, o.Steer = steer.OptionsFor(s.Objects.DaemonSet, o).Plan.Policy, r.Steered
 		wait = cmp.Or(daemonset.Reason(r.Reason), wait)
 	}
+	o.NoNodeReports = false
 	full, err := daemonset.Compute(s, shownOptions(p, o))
 	if err != nil {
 		return p
