@@ -13,7 +13,6 @@ func (c *cluster) evaluate(s ControllerState) {
 	c.setTime(s)
 	if c.readsOtherPods() {
 		c.readOtherPods()
-		c.markAllChanged()
 	}
 	if c.rollout.Attempt == nil {
 		c.evaluateChanged()
@@ -59,6 +58,7 @@ func (c *cluster) evaluateChanged() {
 		c.totals.subtract(&n.outcome)
 		n.outcome = c.evaluateNode(n)
 		c.totals.add(&n.outcome)
+		c.trackBlocked(n)
 		if n.outcome.wait != nil { // the wait can depend on the time of the plan
 			c.markChanged(n)
 		}

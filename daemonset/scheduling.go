@@ -1,10 +1,12 @@
 package daemonset
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/daemonplan/daemonplan/placement"
 	"github.com/daemonplan/daemonplan/placement/fit"
@@ -13,8 +15,9 @@ import (
 
 // scheduling evaluates nodes together with their other pods. It is used only if an option needs it.
 type scheduling struct {
-	fit       *fit.Matcher // nil if the plan does not depend on other pods
-	occupancy OccupancyFunc
+	fit     *fit.Matcher             // nil if the plan does not depend on other pods
+	others  map[string][]*corev1.Pod // pods of other owners by node; nil with Options.Occupancy
+	blocked map[string]*node         // nodes that can be suspended, or whose surge is blocked
 }
 
 // readsOtherPods reports whether the plan depends on the pods of other owners.
@@ -22,20 +25,21 @@ func (r *rules) readsOtherPods() bool {
 	return r.options.Scheduling != nil || r.ds.surge && r.options.Surge != SurgeAnyway
 }
 
-// readOtherPods counts what the other pods use, and decides again where pods can run. As in Kubernetes
+// readOtherPods decides again whether the changed nodes can run a pod. As in Kubernetes
 // v1.12, the pods of the DaemonSet do not take space from their own replacements.
 func (c *cluster) readOtherPods() {
-	c.occupancy = c.options.Occupancy
-	if c.occupancy == nil {
-		c.occupancy = c.countOtherPods()
+	if c.fit == nil {
+		c.fit, c.blocked = c.ds.fitMatcher(c.options, &c.template.Spec), map[string]*node{}
 	}
-	c.fit = c.ds.fitMatcher(c.options, &c.template.Spec)
+	if c.options.Occupancy != nil { // its results change without notice
+		c.markAllChanged()
+	}
 	if c.options.Scheduling == nil {
 		return
 	}
-	for _, n := range c.nodes {
+	for _, n := range c.changed {
 		if n.obj != nil {
-			c.setDecision(n, c.fitFor(n).Decide(n.obj, c.occupancy(n.name), n.podObjects()...))
+			c.setDecision(n, c.decideFit(n))
 		}
 	}
 }
@@ -58,22 +62,109 @@ func (ds *daemonSet) fitMatcher(o Options, spec *corev1.PodSpec) *fit.Matcher {
 	return fit.NewMatcher(spec, options)
 }
 
-// countOtherPods adds up what the other pods use on each node. A pod that is only pinned to a node
-// counts too, because it will run there.
-func (c *cluster) countOtherPods() OccupancyFunc {
-	nodes := map[string]*fit.Occupancy{}
-	for _, pod := range c.otherPods {
-		name, ok := placement.TargetNode(pod)
-		owner, owned := c.options.OwnerOf(pod)
-		if !ok || owned && owner.UID == c.ds.ref.UID {
-			continue
-		}
-		if nodes[name] == nil {
-			nodes[name] = &fit.Occupancy{}
-		}
-		nodes[name].Add(pod)
+// loadOtherPods groups the other pods by node. If both lists contain a pod, the one in OtherPods counts.
+func (c *cluster) loadOtherPods(o Objects) {
+	if !c.readsOtherPods() || c.options.Occupancy != nil {
+		return
 	}
-	return func(node string) *fit.Occupancy { return nodes[node] }
+	c.others = map[string][]*corev1.Pod{}
+	listed := make(map[types.NamespacedName]bool, len(o.OtherPods))
+	for _, pod := range o.OtherPods {
+		if pod != nil {
+			listed[keyOf(&pod.ObjectMeta)] = true
+			c.replaceOtherPod(nil, pod)
+		}
+	}
+	for _, pod := range o.Pods {
+		if !listed[keyOf(&pod.ObjectMeta)] {
+			c.replaceOtherPod(nil, pod)
+		}
+	}
+}
+
+// replaceOtherPod records the change of a pod. Either version can be nil.
+func (c *cluster) replaceOtherPod(old, pod *corev1.Pod) {
+	if name, ok := c.nodeOfOther(old); ok {
+		c.setOthers(name, slices.DeleteFunc(c.others[name], func(p *corev1.Pod) bool { return p == old }))
+	}
+	if name, ok := c.nodeOfOther(pod); ok {
+		c.setOthers(name, append(c.others[name], pod))
+	}
+}
+
+// nodeOfOther returns the node that a pod of another owner uses. A pinned pod counts too, because it will run there.
+func (c *cluster) nodeOfOther(pod *corev1.Pod) (string, bool) {
+	if pod == nil || c.others == nil {
+		return "", false
+	}
+	owner, controlled := c.options.OwnerOf(pod)
+	if owned, _ := c.ds.claim(&pod.ObjectMeta); owned || controlled && owner.UID == c.ds.ref.UID {
+		return "", false
+	}
+	return placement.TargetNode(pod)
+}
+
+func (c *cluster) setOthers(name string, pods []*corev1.Pod) {
+	c.others[name] = pods
+	if len(pods) == 0 {
+		delete(c.others, name)
+	}
+	if n := c.index[name]; n != nil {
+		c.markChanged(n)
+	}
+}
+
+// occupancy adds up what the other pods use on a node.
+func (e *evaluator) occupancy(n *node) *fit.Occupancy {
+	if e.options.Occupancy != nil {
+		return e.options.Occupancy(n.name)
+	}
+	used := &fit.Occupancy{}
+	for _, pod := range e.others[n.name] {
+		used.Add(pod)
+	}
+	return used
+}
+
+// decideFit returns whether a node can run a pod. A conflict with a newer, pending pod only suspends the node of a ready pod.
+func (e *evaluator) decideFit(n *node) placement.Decision {
+	matcher, own := e.fitFor(n), n.podObjects()
+	decision := matcher.Decide(n.obj, e.occupancy(n), own...)
+	if decision != placement.Exclude || e.others == nil {
+		return decision
+	}
+	established := &fit.Occupancy{}
+	for _, other := range e.others[n.name] {
+		if !slices.ContainsFunc(n.pods, func(p pod) bool { return p.precedes(other) }) {
+			established.Add(other)
+		}
+	}
+	if decision = matcher.Decide(n.obj, established, own...); decision == placement.Run {
+		return placement.Suspend
+	}
+	return decision
+}
+
+// precedes reports whether the pod is ready, and the other pod is pending and not older.
+func (p *pod) precedes(other *corev1.Pod) bool {
+	pending := other.Status.Phase == corev1.PodPending || other.Spec.NodeName == ""
+	return pending && p.state == Live && p.isReady() && !other.CreationTimestamp.Before(&p.obj.CreationTimestamp)
+}
+
+// trackBlocked records whether a plan may have to list an evaluated node.
+func (c *cluster) trackBlocked(n *node) {
+	if c.fit == nil {
+		return
+	}
+	delete(c.blocked, n.name)
+	if n.outcome.update.Reason == rollout.SurgeBlocked ||
+		n.obj != nil && n.decision != placement.Run && c.matcher.Decide(n.obj) == placement.Run {
+		c.blocked[n.name] = n
+	}
+}
+
+func (c *cluster) blockedNodes() []*node {
+	return slices.SortedFunc(maps.Values(c.blocked), func(a, b *node) int { return strings.Compare(a.name, b.name) })
 }
 
 // placementOf returns whether a node can run a pod, with all findings that prevent it.
@@ -84,7 +175,7 @@ func (e *evaluator) placementOf(n *node) placement.Result {
 	if e.fit == nil || e.options.Scheduling == nil {
 		return e.matcher.Evaluate(n.obj)
 	}
-	return e.fitFor(n).Evaluate(n.obj, e.occupancy(n.name), n.podObjects()...)
+	return e.fitFor(n).Evaluate(n.obj, e.occupancy(n), n.podObjects()...)
 }
 
 func (n *node) podObjects() []*corev1.Pod {
@@ -100,7 +191,7 @@ func (e *evaluator) surgeFit(n *node) rollout.SurgeFit {
 	if e.fit == nil || !e.ds.surge {
 		return rollout.FitsAlongside
 	}
-	matcher, own, others := e.fitFor(n), n.podObjects(), e.occupancy(n.name)
+	matcher, own, others := e.fitFor(n), n.podObjects(), e.occupancy(n)
 	all := others.Clone()
 	for _, pod := range own {
 		all.Add(pod)
@@ -140,7 +231,7 @@ func (c *cluster) planSuspensions(plan *Plan, previous []Suspension) {
 	for _, s := range previous {
 		known[s.Node] = s.Codes
 	}
-	for _, n := range c.sortedNodes() {
+	for _, n := range c.blockedNodes() {
 		if n.obj == nil || slices.ContainsFunc(n.pods, func(p pod) bool { return p.state == Live }) {
 			continue
 		}
@@ -169,7 +260,7 @@ func (c *cluster) planSurgeBlocked(plan *Plan) {
 	if c.fit == nil {
 		return
 	}
-	for _, n := range c.sortedNodes() {
+	for _, n := range c.blockedNodes() {
 		if n.outcome.update.Reason == rollout.SurgeBlocked && n.outcome.wait == nil {
 			plan.SurgeBlocked = append(plan.SurgeBlocked, n.name)
 		}

@@ -50,7 +50,7 @@ func (e *evaluator) stableDecision(n *node) placement.Decision {
 	case !e.keepsStable() || n.obj == nil:
 		return placement.Undecided
 	case e.options.Scheduling != nil:
-		return e.ds.fitMatcher(e.options, &e.stableTemplate(n).Spec).Decide(n.obj, e.occupancy(n.name), n.podObjects()...)
+		return e.ds.fitMatcher(e.options, &e.stableTemplate(n).Spec).Decide(n.obj, e.occupancy(n), n.podObjects()...)
 	}
 	return e.stable.matcher.Decide(n.obj)
 }
