@@ -7,6 +7,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -62,6 +63,9 @@ type Violation struct {
 func Audit(s daemonset.Snapshot, plan daemonset.Plan, o daemonset.Options) []Violation {
 	if s.Objects.DaemonSet == nil {
 		return nil
+	}
+	if o.Scheduling != nil { // the reports say which nodes are eligible
+		plan = inspect.WithReports(s, plan, o)
 	}
 	sim := newSimulation(s, Options{Plan: o}.forDaemonSet(s.Objects.DaemonSet), plan)
 	sim.result.Syncs = 1
