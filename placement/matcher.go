@@ -34,7 +34,8 @@ type Options struct {
 	// If the template tolerates such a taint for some seconds, its pods are evicted and created again and again,
 	// as with other taints in Kubernetes.
 	OmitTolerations []string
-	// NoDaemonTolerations makes [Tolerations] add nothing. Set it to evaluate ordinary pods.
+	// NoDaemonTolerations makes [Tolerations] add nothing. Set it to evaluate ordinary pods. The taints of
+	// cordoned nodes and of nodes under pressure then prevent a pod, unless its spec tolerates them.
 	NoDaemonTolerations bool
 }
 

@@ -15,7 +15,7 @@ import (
 //   - disk-pressure, memory-pressure, pid-pressure and unschedulable, for NoSchedule
 //   - network-unavailable, for NoSchedule, if the pod uses the host network
 //
-// [Options.OmitTolerations] leaves out some of these, but never a toleration of the spec.
+// [Options.OmitTolerations] leaves out some of these, and [Options.NoDaemonTolerations] all. The tolerations of the spec stay.
 //
 // An added toleration replaces all tolerations that differ from it only in tolerationSeconds. A nil
 // spec means an empty one. The caller owns the result.

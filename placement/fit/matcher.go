@@ -11,7 +11,7 @@
 //
 // Node pressure has the same effect as in the kubelet of v1.37.2. It never prevents a critical pod. Disk and PID pressure
 // prevent all other pods. Memory pressure prevents only best-effort pods that do not tolerate it, and daemon pods tolerate
-// it by default.
+// it by default. For ordinary pods, set [placement.Options.NoDaemonTolerations] and [Options.CriticalResources].
 //
 // The package does not check pod affinity, topology spread constraints and these three features of
 // the scheduler:

@@ -3,7 +3,9 @@ package fit
 import (
 	"cmp"
 	"slices"
+	"strings"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -15,7 +17,10 @@ import (
 // is an empty node. Several goroutines can read it at the same time, if none changes it.
 //
 // It identifies a pod by namespace and name, or by namespace and UID if the pod has no name.
-// A planned daemon pod has neither, so its DaemonSet identifies it. Other pods without both always count separately.
+//
+// A planned daemon pod has neither, so its controller and revision hash identify it. Remove it before adding the stored pod.
+// The pod of a custom resource is a daemon pod if it is bound or pinned, and tolerates disk or PID pressure by key.
+// All other pods without name and UID count each time that they are added, as replicas do.
 type Occupancy struct {
 	pods []*podUsage // sorted by namespace and id
 }
@@ -108,10 +113,23 @@ func podID(pod *corev1.Pod) string {
 	if id := cmp.Or(pod.Name, string(pod.UID)); id != "" {
 		return id
 	}
-	if owner := metav1.GetControllerOfNoCopy(pod); owner != nil && owner.Kind == "DaemonSet" {
-		return owner.Name + "/" + string(owner.UID)
+	if owner := metav1.GetControllerOfNoCopy(pod); owner != nil && isDaemonPod(pod, owner) {
+		return strings.Join([]string{owner.Kind, owner.Name, string(owner.UID), pod.Labels[appsv1.ControllerRevisionHashLabelKey]}, "/")
 	}
 	return ""
+}
+
+// isDaemonPod reports whether the owner runs only one such pod on a node. The revision hash does not show this, because
+// replicas can have one too. Admission gives ordinary pods some tolerations of daemon pods, but not these two.
+func isDaemonPod(pod *corev1.Pod, owner *metav1.OwnerReference) bool {
+	if owner.Kind == "DaemonSet" {
+		return true
+	}
+	_, hasNode := placement.TargetNode(pod)
+	custom := strings.Contains(owner.APIVersion, ".") // the groups of built-in workloads have no dot
+	return custom && hasNode && slices.ContainsFunc(pod.Spec.Tolerations, func(t corev1.Toleration) bool {
+		return t.Key == corev1.TaintNodeDiskPressure || t.Key == corev1.TaintNodePIDPressure
+	})
 }
 
 // request returns the request for a resource. It ignores a negative one, because that would free
