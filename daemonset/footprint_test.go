@@ -5,10 +5,12 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/placement/fit"
@@ -77,7 +79,7 @@ func TestFootprint(t *testing.T) {
 		return func(ds *appsv1.DaemonSet) { ds.Spec.Template.Spec.PriorityClassName = name }
 	}
 	gpu := func(ds *appsv1.DaemonSet) { ds.Spec.Template.Spec.NodeSelector = map[string]string{"gpu": "yes"} }
-	invalid := func(ds *appsv1.DaemonSet) { ds.Spec.Selector = nil }
+	invalid := func(ds *appsv1.DaemonSet) { ds.Spec.MinReadySeconds = -1 }
 	deleting := func(ds *appsv1.DaemonSet) { ds.DeletionTimestamp = &metav1.Time{} }
 	daemonSets := []*appsv1.DaemonSet{
 		daemonSetWithCPU("b", "100m"), daemonSetWithCPU("a", "100m", class("custom")), nil, daemonSetWithCPU("driver", "0", gpu),
@@ -88,7 +90,7 @@ func TestFootprint(t *testing.T) {
 	all := []string{"node", "cluster", "important", "a", "b", "last"}
 	notEligible := []string{
 		"driver Exclude NodeSelectorMismatch",
-		"invalid Undecided daemonset: invalid daemonSet.spec.selector: is missing",
+		"invalid Undecided daemonset: invalid daemonSet.spec.minReadySeconds: -1 is negative",
 	}
 	noRoom := slices.Concat(notEligible, []string{"last Suspend InsufficientResources"})
 	scheduling := daemonset.Options{Scheduling: &fit.Options{}}
@@ -128,4 +130,76 @@ func TestFootprint(t *testing.T) {
 	assert.Len(t, pod.Spec.Tolerations, 6, "all pods of DaemonSets get default tolerations")
 	assert.NotNil(t, metav1.GetControllerOf(pod))
 	assert.Zero(t, daemonset.NewFootprints(nil, daemonset.Options{}).OnNode(nodeWithCPU("new", "1")))
+}
+
+func TestFootprintWithoutSelector(t *testing.T) {
+	bare := func(ds *appsv1.DaemonSet) { ds.Spec.Selector, ds.Spec.Template.Labels = nil, nil }
+	got := daemonset.NewFootprints([]*appsv1.DaemonSet{
+		daemonSetWithCPU("bare", "100m", bare),
+		daemonSetWithCPU("deleting", "1", bare, func(ds *appsv1.DaemonSet) { ds.DeletionTimestamp = &metav1.Time{} }),
+		daemonSetWithCPU("empty", "1", func(ds *appsv1.DaemonSet) { ds.Spec.Selector = &metav1.LabelSelector{} }),
+	}, daemonset.Options{CustomizePod: func(*corev1.Node, *corev1.PodTemplateSpec) {}}).OnNode(&corev1.Node{})
+	assert.Equal(t, "100m", got.Requests.Cpu().String())
+	assert.Empty(t, got.Absent)
+}
+
+func TestFootprintWithLivePods(t *testing.T) {
+	node, uid := nodeWithCPU("new", "1"), func(ds *appsv1.DaemonSet) { ds.UID = "1" }
+	cpu := corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("50m")}
+	live := func(request string, change func(*corev1.Pod)) *corev1.Pod {
+		pod, err := daemonset.PodFor(daemonSetWithCPU("a", request, uid), nodeWithCPU("old", "1"), daemonset.Options{})
+		require.NoError(t, err)
+		change(pod)
+		return pod
+	}
+	old, newer := live("2", func(*corev1.Pod) {}), live("200m", func(p *corev1.Pod) { p.CreationTimestamp = metav1.Unix(1, 0) })
+	tests := []struct {
+		name string
+		give []*corev1.Pod
+		want string
+	}{
+		{"newest pod", []*corev1.Pod{old, nil, newer, old, {}}, "201m"},
+		{"does not fit", []*corev1.Pod{old}, "1m"},
+		{"overhead", []*corev1.Pod{live("100m", func(p *corev1.Pod) { p.Spec.Overhead = cpu })}, "151m"},
+		{"init container", []*corev1.Pod{live("100m", func(p *corev1.Pod) { p.Spec.InitContainers = newer.Spec.Containers })}, "201m"},
+		{"pod level", []*corev1.Pod{live("0", func(p *corev1.Pod) { p.Spec.Resources = &corev1.ResourceRequirements{Requests: cpu} })}, "51m"},
+		{"other namespace", []*corev1.Pod{live("2", func(p *corev1.Pod) { p.Namespace = "other" })}, "101m"},
+		{"other UID", []*corev1.Pod{live("2", func(p *corev1.Pod) { p.OwnerReferences[0].UID = "2" })}, "101m"},
+		{"other kind", []*corev1.Pod{live("2", func(p *corev1.Pod) { p.OwnerReferences[0].Kind = "Job" })}, "101m"},
+		{"DaemonSet without UID", []*corev1.Pod{live("5m", func(p *corev1.Pod) { p.OwnerReferences[0].Name = "b" })}, "105m"},
+	}
+	for _, customize := range []func(*corev1.Node, *corev1.PodTemplateSpec){nil, func(*corev1.Node, *corev1.PodTemplateSpec) {}} {
+		f := daemonset.NewFootprints([]*appsv1.DaemonSet{daemonSetWithCPU("a", "100m", uid), daemonSetWithCPU("b", "1m")},
+			daemonset.Options{Scheduling: &fit.Options{}, CustomizePod: customize})
+		for _, tt := range tests {
+			got, original := f.WithLivePods(tt.give).OnNode(node), f.OnNode(node)
+			assert.Equal(t, tt.want, got.Requests.Cpu().String(), tt.name)
+			assert.Equal(t, "101m", original.Requests.Cpu().String(), tt.name)
+		}
+	}
+}
+
+func TestOccupancyReservesPlannedPods(t *testing.T) {
+	custom := schema.GroupVersionKind{Group: "example.com", Version: "v1", Kind: "NodeAgent"}
+	for _, o := range []daemonset.Options{{}, {Owner: custom}, {Scheduling: &fit.Options{}}, {Owner: custom, Scheduling: &fit.Options{}}} {
+		planned := func(name, cpu string) *corev1.Pod {
+			plan, err := daemonset.Compute(daemonset.Snapshot{Now: metav1.Unix(1, 0).Time, Objects: daemonset.Objects{
+				DaemonSet: daemonSetWithCPU(name, cpu), Nodes: []*corev1.Node{nodeWithCPU("n", "4")},
+			}}, o)
+			require.NoError(t, err)
+			return plan.Pod(plan.Creates[0])
+		}
+		occupancy := fit.NewOccupancy(planned("a", "1"), planned("a", "1"), planned("a", "2"), planned("b", "1"))
+		assert.Equal(t, 3, occupancy.Len(), "one pod for each owner and revision")
+		assert.True(t, occupancy.Remove(planned("a", "1")))
+		assert.False(t, occupancy.Remove(planned("a", "1")))
+		assert.Equal(t, 2, occupancy.Len())
+
+		replica := planned("a", "1")
+		owner := &replica.OwnerReferences[0]
+		owner.APIVersion, owner.Kind = "apps/v1", "StatefulSet"
+		assert.Equal(t, 2, fit.NewOccupancy(replica, replica).Len(), "replicas of a built-in workload")
+		owner.APIVersion, owner.Kind, replica.Spec.Tolerations = "example.com/v1", "CloneSet", replica.Spec.Tolerations[:2]
+		assert.Equal(t, 2, fit.NewOccupancy(replica, replica).Len(), "replicas of a custom workload")
+	}
 }
