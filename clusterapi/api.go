@@ -15,8 +15,8 @@ import (
 //
 // The following rules apply to all methods:
 //
-//   - Several goroutines can call them at the same time.
-//   - They do not modify or keep their arguments. The caller owns the results, except those of Observe.
+//   - Several goroutines can call the methods at the same time.
+//   - Methods do not modify or keep their arguments. The caller owns the results, except those of Observe.
 //   - Errors satisfy the functions of k8s.io/apimachinery/pkg/api/errors, such as IsNotFound.
 //   - Without an error, a method that returns a pointer returns an object.
 //   - If the context is done, a method returns an error, even if the server does not answer. A write that
@@ -29,9 +29,14 @@ type ClusterAPI interface {
 }
 
 // Reader reads the objects that a plan needs.
+//
+// A read of an object that does not exist returns a NotFound error.
+// GetDaemonSet and GetRevision return the stored object, even if the caches are stale.
 type Reader interface {
 	// Observe returns the DaemonSet and everything else that its plan reads. It can read from caches, and
 	// the caches can be older than the last writes of the Driver. The Driver does not modify the objects.
+	//
+	// Once the caches are up to date, Observe returns no deleted objects.
 	//
 	// Nodes must contain all nodes. Pods must contain all pods that the DaemonSet owns and the orphans in
 	// its namespace, including terminating and finished pods. Revisions must contain all
@@ -43,8 +48,12 @@ type Reader interface {
 	// Options.Surge also read OtherPods, the complete specs of pods, and the allocatable resources and all conditions
 	// of nodes. Options.CustomizePod can read all fields of nodes, and Options.Policy all fields of nodes and pods.
 	//
-	// Every rollout policy needs the annotations and creation times of revisions. Of nodes, it needs the creation time, and the
-	// Ready condition with its transition time. Of pods, it needs the restart counts and waiting states of all containers.
+	// With Options.Scheduling or Options.Surge, OtherPods must contain the pods of other owners in all namespaces.
+	// This includes pinned and terminating pods. A bound pod that is in Pods need not be repeated.
+	//
+	// Every rollout policy needs the annotations and creation times of revisions. Policies read the creation time of nodes, and their
+	// Ready condition with its transition time. Policies read the deletion grace period of pods, and the restart counts and
+	// waiting states of all containers.
 	//
 	// StoredTemplate should be set, and must then belong to the UID and generation of the returned DaemonSet. Without it, new
 	// pods can lack fields that are newer than k8s.io/api. [TemplateCache] supplies it, and Observe returns its errors.
@@ -61,11 +70,21 @@ type Reader interface {
 
 // Writer writes single objects.
 //
-// A write must never change a recreated object, which has the same name and another UID. It returns a
-// Conflict error if the UID differs, and a NotFound error if no object has the name. [PatchError] helps
+// A recreated object has the same name and another UID. A write to a recreated object returns a Conflict error, and changes
+// nothing. A patch, update or delete returns a NotFound error if no object has the name. [PatchError] helps
 // adapters with patches.
 //
-// A write that changes an object gives it a new resource version. A patch without a change keeps the version.
+// These rules also bind a server or a store that takes the place of the API server:
+//
+//   - A create stores all fields of the object, and can add defaults.
+//   - A patch or an update changes only what it requests. A list in a merge patch replaces the stored list.
+//   - A write that returns an object returns it as stored. TypeMeta and managedFields can differ.
+//   - A write that changes an object gives it a new resource version.
+//   - A patch without a change keeps the resource version.
+//   - The generation grows by one with each change of the template, and with no other write.
+//   - A create with a name that is in use returns an AlreadyExists error, and changes nothing.
+//   - A write with an old resource version returns a Conflict error, and changes nothing.
+//   - The data of a revision keeps its bytes in CreateRevision and all reads, including the order of the keys.
 type Writer interface {
 	// CreatePod creates the pod, and returns it as stored. The pod always has a name. If another pod has
 	// this name, CreatePod returns an AlreadyExists error.
@@ -77,7 +96,7 @@ type Writer interface {
 	PatchPod(ctx context.Context, pod daemonset.Ref, mergePatch []byte) (*corev1.Pod, error)
 
 	// DeletePod deletes the pod with its own grace period. For a terminating pod it changes nothing, and
-	// returns no error.
+	// returns no error. A deleted bound pod stays, with a deletion timestamp, until it has terminated.
 	DeletePod(ctx context.Context, pod daemonset.Ref) error
 
 	// CreateRevision creates the revision, and returns it as stored. If another revision has this name,
@@ -99,7 +118,7 @@ type Writer interface {
 	// stored resource version differs, PatchDaemonSet returns a Conflict error. The Driver calls it only if a rollout
 	// policy requests a rollback, and never for a custom resource.
 	//
-	// A patch that changes the template increments the generation by one. It also increments the annotation
+	// A patch that changes the template also increments the annotation
 	// deprecated.daemonset.template.generation, if the DaemonSet has it.
 	PatchDaemonSet(ctx context.Context, ds daemonset.Ref, strategicMergePatch []byte) (*appsv1.DaemonSet, error)
 
@@ -108,7 +127,8 @@ type Writer interface {
 	// metadata and the spec, so an adapter can send the whole object.
 	UpdateStatus(ctx context.Context, ds *appsv1.DaemonSet) (*appsv1.DaemonSet, error)
 
-	// RecordEvent publishes an event about the DaemonSet. It must not wait for the network. If an event
+	// RecordEvent publishes an event about the DaemonSet once, with its type, reason and note.
+	// RecordEvent must not wait for the network. If an event
 	// cannot be published, it is lost. The Driver limits notes to 1 KiB, because an API server refuses longer ones.
 	RecordEvent(ctx context.Context, about daemonset.Ref, event daemonset.Event)
 }

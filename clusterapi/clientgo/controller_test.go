@@ -67,6 +67,7 @@ func TestContract(t *testing.T) {
 			require.Eventually(t, func() bool { return len(server.RecordedEvents()) > 0 }, timeout, tick)
 			return server.RecordedEvents()
 		})
+		caches.AllPods, h.OtherPodsNamespace = true, "other"
 		h.API = &clientgo.API{
 			Caches: caches, Client: client, Recorder: broadcaster.NewRecorder(scheme.Scheme, corev1.EventSource{Component: "test"}),
 		}

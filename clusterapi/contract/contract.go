@@ -80,6 +80,10 @@ type Harness struct {
 	// Policies also tests the fields of nodes and pods that only rollout policies read. Set it unless the adapter is never
 	// used with Options.Policy or package steer.
 	Policies bool
+
+	// OtherPodsNamespace is the name of a second existing namespace, which harnesses can share. If it is set, the contract also tests
+	// Objects.OtherPods, and the fields that decide whether pods fit. Set it if the adapter is used with Options.Scheduling or Options.Surge.
+	OtherPodsNamespace string
 }
 
 // Capability is an optional function of a [Harness].
@@ -92,7 +96,7 @@ const (
 )
 
 // Test tests whether an implementation does what clusterapi.ClusterAPI promises. It calls newHarness for
-// each part. The parts do not run in parallel.
+// each part. The parts do not run in parallel. Each failure quotes its rule from the documentation of the interfaces.
 func Test(t *testing.T, newHarness func(t *testing.T) Harness) {
 	t.Helper()
 	hangs := false
@@ -104,6 +108,11 @@ func Test(t *testing.T, newHarness func(t *testing.T) Harness) {
 			}
 			s := &suite{T: t, Harness: h, hangs: &hangs}
 			s.checkCapabilities(part.needs)
+			defer func() {
+				if t.Failed() {
+					t.Logf("the failed check is for this rule of clusterapi.ClusterAPI: %s", s.rule)
+				}
+			}()
 			part.run(s)
 		})
 		if hangs {
@@ -111,6 +120,20 @@ func Test(t *testing.T, newHarness func(t *testing.T) Harness) {
 		}
 	}
 }
+
+// The rules that several parts check.
+const (
+	ruleContext      = "If the context is done, a method returns an error, even if the server does not answer"
+	ruleReadMissing  = "A read of an object that does not exist returns a NotFound error"
+	ruleComplete     = "The DaemonSet and the revisions must be complete except for managedFields"
+	ruleLive         = "GetDaemonSet and GetRevision return the stored object, even if the caches are stale"
+	ruleResult       = "A write that returns an object returns it as stored"
+	ruleChange       = "A patch or an update changes only what it requests. A list in a merge patch replaces the stored list"
+	ruleNewVersion   = "A write that changes an object gives it a new resource version"
+	ruleOldVersion   = "A write with an old resource version returns a Conflict error, and changes nothing"
+	ruleRecreated    = "A write to a recreated object returns a Conflict error, and changes nothing"
+	ruleWriteMissing = "A patch, update or delete returns a NotFound error if no object has the name"
+)
 
 // part tests one promise, in a subtest.
 type part struct {
@@ -124,7 +147,8 @@ type suite struct {
 	*testing.T
 	Harness
 
-	hangs *bool // whether a call did not return
+	hangs *bool  // whether a call did not return
+	rule  string // what the running check is for, in the words of the documentation of clusterapi.ClusterAPI
 }
 
 // Context returns a new context with a deadline for each call, so that a call that waits forever fails.

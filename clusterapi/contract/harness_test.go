@@ -20,6 +20,8 @@ func newHarness(t *testing.T, cluster *fake.Cluster, client *fake.Client) contra
 	t.Cleanup(client.Close)
 	h := apiserver.Harness(cluster, cluster.Recorded)
 	h.API, h.Timeout = client, 10*time.Second
+	client.ObserveAllPods()
+	h.OtherPodsNamespace = "other"
 	h.Sync = func(*testing.T) {
 		client.SetLag(fake.Lag{})
 		client.Sync()

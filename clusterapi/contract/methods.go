@@ -96,6 +96,7 @@ func (s *suite) run(ctx context.Context, c call) (result any, err error) {
 	select {
 	case <-returned:
 	case <-deadline.Done():
+		s.rule = ruleContext
 		*s.hangs = true
 		s.Fatalf("%s did not return within %s after its context was done", c.name, s.Timeout)
 	}
@@ -107,11 +108,13 @@ func testMemory(s *suite) {
 	f := s.fixture()
 	for _, c := range s.calls(f) {
 		ctx, cancel := context.WithTimeout(s.Context(), s.Timeout)
+		s.rule = "Without an error, a method that returns a pointer returns an object"
 		before := fieldsOf(s, c.argument)
 		result, err := s.run(ctx, c)
 		cancel()
 		require.NoError(s, err, c.name)
 		require.NotNil(s, result, "%s returned neither an object nor an error", c.name)
+		s.rule = "Methods do not modify or keep their arguments. The caller owns the results"
 		requireSameFields(s, c.name+" modified its argument", before, fieldsOf(s, c.argument))
 		modify(c.argument)
 		modify(result)
@@ -125,6 +128,10 @@ func testMemory(s *suite) {
 		text, err := json.Marshal(reads)
 		require.NoError(s, err)
 		require.False(s, bytes.Contains(text, []byte("modified")), "%s shares memory with its caller", c.name)
+		if c.name == "PatchDaemonSet" { // the next call sends the same resource version
+			s.rule = "A patch without a change keeps the resource version"
+			require.Equal(s, f.ds.ResourceVersion, get(s, f.ds).ResourceVersion, c.name)
+		}
 	}
 }
 
@@ -141,6 +148,7 @@ func modify(value any) {
 }
 
 func testContextDone(s *suite) {
+	s.rule = ruleContext
 	f := s.fixture()
 	done, cancel := context.WithCancel(s.Context())
 	cancel()
@@ -149,6 +157,7 @@ func testContextDone(s *suite) {
 			require.Error(s, err, "%s returned no error", c.name)
 		}
 	}
+	s.rule = "A write that was not sent by then is never sent"
 	requireEqual(s, "the DaemonSet", f.ds, get(s, f.ds))
 	requireEqual(s, "the pod", f.pod, get(s, f.pod))
 	requireEqual(s, "the revision", f.revision, get(s, f.revision))
@@ -158,6 +167,7 @@ func testContextDone(s *suite) {
 
 // testStalledServer accepts results of Observe, because it can read from caches.
 func testStalledServer(s *suite) {
+	s.rule = ruleContext
 	calls := s.calls(s.fixture())
 	resume := s.StallServer(s.T)
 	defer resume()
@@ -169,8 +179,10 @@ func testStalledServer(s *suite) {
 		ctx, cancel := context.WithTimeout(s.Context(), timeout)
 		_, err := s.run(ctx, c)
 		if c.name == "RecordEvent" {
+			s.rule = "RecordEvent must not wait for the network"
 			require.NoError(s, ctx.Err(), "RecordEvent waited for the server")
 		} else if c.name != "Observe" {
+			s.rule = ruleContext
 			require.Error(s, err, "%s returned no error, but the server did not answer", c.name)
 		}
 		cancel()
@@ -179,6 +191,7 @@ func testStalledServer(s *suite) {
 
 // testConcurrentCalls finds data races if the race detector is enabled.
 func testConcurrentCalls(s *suite) {
+	s.rule = "Several goroutines can call the methods at the same time"
 	calls := s.calls(s.fixture())
 	ctx, cancel := context.WithTimeout(s.Context(), s.Timeout)
 	defer cancel()

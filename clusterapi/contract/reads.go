@@ -19,6 +19,7 @@ func readParts() []part {
 		{name: "Observe returns all pods", run: testObservePods},
 		{name: "Observe returns all revisions", run: testObserveRevisions},
 		{name: "Observe returns what rollout policies read", run: testObserveForPolicies},
+		{name: "Observe returns other pods", run: testObserveOtherPods},
 		{name: "Observe does not return deleted objects", run: testObserveDeleted},
 		{name: "GetDaemonSet and GetRevision return the stored objects", run: testReadsFromServer},
 		{name: "reads return NotFound errors", run: testReadsNotFound},
@@ -52,6 +53,7 @@ func requireObserved[T object](s *suite, objects []T, expected T, fields func(T)
 }
 
 func testObserveNodes(s *suite) {
+	s.rule = ruleComplete
 	ds := s.daemonSet()
 	nodes := []*corev1.Node{
 		s.node("empty", corev1.NodeSpec{}),
@@ -71,6 +73,7 @@ func testObserveNodes(s *suite) {
 	s.UpdateStatus(s.T, shuttingDown)
 	objects := s.observe()
 	requireEqual(s, "the observed DaemonSet", get(s, ds), objects.DaemonSet)
+	s.rule = "Nodes must contain all nodes. Nodes need their name, UID, labels, taints and the conditions that placement.IsShuttingDown reads"
 	for _, node := range nodes {
 		requireObserved(s, objects.Nodes, get(s, node), nodeFields)
 	}
@@ -79,6 +82,8 @@ func testObserveNodes(s *suite) {
 // testObservePods uses a bound pod with a grace period, because every server keeps it until its kubelet
 // confirms the deletion.
 func testObservePods(s *suite) {
+	s.rule = "Pods must contain all pods that the DaemonSet owns and the orphans in its namespace, including terminating and finished pods. " +
+		"Pods need their metadata, node name, node affinity, phase and Ready condition"
 	ds := s.daemonSet()
 	bound := func(pod *corev1.Pod) {
 		pod.Spec.NodeName, pod.Spec.Affinity = s.node(pod.Name, corev1.NodeSpec{}).Name, nil
@@ -123,6 +128,7 @@ func testObservePods(s *suite) {
 }
 
 func testObserveRevisions(s *suite) {
+	s.rule = ruleComplete + ". Revisions must contain all ControllerRevisions of the namespace"
 	ds := s.daemonSet()
 	other := &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{Name: "other", UID: "00000000-0000-4000-8000-000000000001"}}
 	revisions := []*appsv1.ControllerRevision{
@@ -135,6 +141,7 @@ func testObserveRevisions(s *suite) {
 }
 
 func testObserveDeleted(s *suite) {
+	s.rule = "Once the caches are up to date, Observe returns no deleted objects"
 	ds, node := s.daemonSet(), s.node("deleted", corev1.NodeSpec{})
 	pod, revision := create(s, s.pod("deleted", nil)), create(s, s.revision("deleted", nil))
 	s.observe()
@@ -145,6 +152,7 @@ func testObserveDeleted(s *suite) {
 	requireNotObserved(s, objects.Nodes, node)
 	requireNotObserved(s, objects.Pods, pod)
 	requireNotObserved(s, objects.Revisions, revision)
+	s.rule = ruleReadMissing
 	s.Delete(s.T, ds)
 	s.Sync(s.T)
 	_, err := s.API.Observe(s.Context(), keyOf(ds))
@@ -158,6 +166,7 @@ func requireNotObserved[T object](s *suite, objects []T, deleted T) {
 }
 
 func testReadsNotFound(s *suite) {
+	s.rule = ruleReadMissing
 	key := types.NamespacedName{Namespace: s.Namespace, Name: "missing"}
 	_, err := s.API.Observe(s.Context(), key)
 	require.True(s, apierrors.IsNotFound(err), "Observe returned %v", err)
@@ -168,6 +177,7 @@ func testReadsNotFound(s *suite) {
 }
 
 func testReadsFromServer(s *suite) {
+	s.rule = ruleLive
 	s.requireLive(s.daemonSet(), create(s, s.revision("one", nil)))
 }
 
@@ -183,6 +193,7 @@ func (s *suite) requireLive(ds *appsv1.DaemonSet, revision *appsv1.ControllerRev
 }
 
 func testReadsWithStaleCache(s *suite) {
+	s.rule = ruleLive
 	ds, revision := s.daemonSet(), create(s, s.revision("one", nil))
 	s.observe()
 	s.PauseCache(s.T)

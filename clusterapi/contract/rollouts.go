@@ -12,6 +12,7 @@ func testObserveForPolicies(s *suite) {
 	if !s.Policies {
 		s.Skip("set Harness.Policies if the adapter is used with rollout policies")
 	}
+	s.rule = "Policies read the creation time of nodes, and their Ready condition with its transition time"
 	node := s.node("down", corev1.NodeSpec{})
 	node.Status.Conditions = []corev1.NodeCondition{
 		{Type: corev1.NodeReady, Status: corev1.ConditionUnknown, LastTransitionTime: metav1.Unix(1700000000, 0)},
@@ -32,6 +33,7 @@ func testObserveForPolicies(s *suite) {
 
 	objects := s.observe()
 	requireObserved(s, objects.Nodes, get(s, node), nodeFieldsForPolicies)
+	s.rule = "Policies read the deletion grace period of pods, and the restart counts and waiting states of all containers"
 	requireObserved(s, objects.Pods, get(s, pod), podFieldsForPolicies)
 }
 

@@ -52,12 +52,15 @@ func with[T object](kindOf func(s *suite) kind[T], test func(s *suite, k kind[T]
 
 func testCreate[T object](s *suite, k kind[T]) {
 	s.Helper()
+	s.rule = "A create stores all fields of the object, and can add defaults"
 	given := k.object("one", s.daemonSet())
 	result, err := k.create(s.Context(), given)
 	require.NoError(s, err)
 	stored := get(s, given)
-	requireEqual(s, "the result", stored, result)
 	requireContains(s, given, stored)
+	s.rule = ruleResult
+	requireEqual(s, "the result", stored, result)
+	s.rule = "A create with a name that is in use returns an AlreadyExists error, and changes nothing"
 	_, err = k.create(s.Context(), given)
 	require.True(s, apierrors.IsAlreadyExists(err), "another create returned %v", err)
 	requireEqual(s, "the object after another create", stored, get(s, given))
@@ -82,6 +85,7 @@ func testPatch[T object](s *suite, k kind[T]) {
 	stored := create(s, k.object("one", nil))
 	ref := refOf(stored)
 	for _, owners := range [][]metav1.OwnerReference{{controller}, {}, {other, controller}, {other}, {}} {
+		s.rule = ruleChange
 		patch := metadataPatch(s, ref, map[string]any{
 			"ownerReferences": owners, "labels": map[string]any{"old": nil, "new": "1"}, "resourceVersion": stored.GetResourceVersion(),
 		})
@@ -94,8 +98,12 @@ func testPatch[T object](s *suite, k kind[T]) {
 		stored = get(s, stored)
 		expected.SetResourceVersion(stored.GetResourceVersion())
 		requireEqual(s, "the patched object", expected, stored)
+		s.rule = ruleNewVersion
+		require.NotEqual(s, stale, stored.GetResourceVersion())
+		s.rule = ruleResult
 		requireEqual(s, "the result", stored, result)
 
+		s.rule = ruleOldVersion
 		_, err = k.patch(s.Context(), ref, metadataPatch(s, ref, map[string]any{"resourceVersion": stale, "labels": map[string]any{"stale": "1"}}))
 		require.True(s, apierrors.IsConflict(err), "a patch with an old resource version returned %v", err)
 		requireEqual(s, "the object after a conflict", stored, get(s, stored))
@@ -104,6 +112,7 @@ func testPatch[T object](s *suite, k kind[T]) {
 
 func testRecreated[T object](s *suite, k kind[T]) {
 	s.Helper()
+	s.rule = ruleRecreated
 	old := create(s, k.object("one", nil))
 	s.Delete(s.T, old)
 	recreated := create(s, k.object("one", nil))
@@ -120,6 +129,7 @@ func testRecreated[T object](s *suite, k kind[T]) {
 		require.True(s, apierrors.IsConflict(err), "%s of a recreated object returned %v", name, err)
 		requireEqual(s, "the recreated object after "+name, recreated, get(s, recreated))
 	}
+	s.rule = ruleWriteMissing
 	s.Delete(s.T, recreated)
 	for name, write := range writes {
 		err := write()
@@ -130,17 +140,20 @@ func testRecreated[T object](s *suite, k kind[T]) {
 // deleteBoundPod calls DeletePod for a bound pod, and returns the terminating pod.
 func (s *suite) deleteBoundPod(pod *corev1.Pod) *corev1.Pod {
 	s.Helper()
-	const rule = "a deleted bound pod must stay on the server, with a deletion timestamp, until its grace period ends"
+	outer := s.rule
+	s.rule = "A deleted bound pod stays, with a deletion timestamp, until it has terminated"
 	require.NoError(s, s.API.DeletePod(s.Context(), refOf(pod)))
 	_, err := s.Get(s.T, pod)
-	require.False(s, apierrors.IsNotFound(err), "DeletePod removed pod %q immediately: %s", pod.Name, rule)
+	require.False(s, apierrors.IsNotFound(err), "DeletePod removed pod %q immediately", pod.Name)
 	terminating := get(s, pod)
-	require.NotNil(s, terminating.DeletionTimestamp, "pod %q is not terminating after DeletePod: %s", pod.Name, rule)
+	require.NotNil(s, terminating.DeletionTimestamp, "pod %q is not terminating after DeletePod", pod.Name)
+	s.rule = outer
 	return terminating
 }
 
 // testDeletePod uses a bound pod, because the server deletes other pods immediately.
 func testDeletePod(s *suite) {
+	s.rule = "DeletePod deletes the pod with its own grace period. For a terminating pod it changes nothing, and returns no error"
 	pod := s.pod("one", nil)
 	pod.Spec.NodeName, pod.Spec.Affinity = s.node("one", corev1.NodeSpec{}).Name, nil
 	terminating := s.deleteBoundPod(create(s, pod))
@@ -153,6 +166,7 @@ func testDeletePod(s *suite) {
 // testRevisionData compares bytes, because the API server refuses updates that change the order of the keys. The
 // DaemonSet controller of Kubernetes does not recognize a revision with another order.
 func testRevisionData(s *suite) {
+	s.rule = "The data of a revision keeps its bytes in CreateRevision and all reads"
 	s.daemonSet()
 	given := s.revision("one", nil)
 	_, err := s.API.CreateRevision(s.Context(), given)
@@ -172,6 +186,7 @@ func testRevisionData(s *suite) {
 }
 
 func testDeleteRevision(s *suite) {
+	s.rule = "DeleteRevision deletes the revision"
 	revision := create(s, s.revision("one", nil))
 	require.NoError(s, s.API.DeleteRevision(s.Context(), refOf(revision)))
 	s.requireMissing(revision)
@@ -268,21 +283,25 @@ func testUpdate[T object](s *suite, u updates[T]) {
 	first := u.create()
 	stored := first
 	for _, change := range u.changes {
+		s.rule = ruleChange
 		given := normalized(stored)
 		change(given)
 		result, err := u.update(s.Context(), given)
 		require.NoError(s, err)
 		stored = get(s, stored)
-		require.NotEqual(s, given.GetResourceVersion(), stored.GetResourceVersion(), "the server did not store the update")
+		requireVersions(s, given, stored)
 		given.SetResourceVersion(stored.GetResourceVersion())
 		requireEqual(s, "the updated object", given, stored)
+		s.rule = ruleResult
 		requireEqual(s, "the result", stored, result)
 	}
+	s.rule = ruleOldVersion
 	u.changes[0](first)
 	_, err := u.update(s.Context(), first)
 	require.True(s, apierrors.IsConflict(err), "an update with an old resource version returned %v", err)
 	requireEqual(s, "the object after a conflict", stored, get(s, stored))
 
+	s.rule = ruleRecreated
 	s.Delete(s.T, stored)
 	recreated := u.create()
 	for _, version := range []string{stored.GetResourceVersion(), recreated.GetResourceVersion()} {
@@ -291,12 +310,26 @@ func testUpdate[T object](s *suite, u updates[T]) {
 		require.True(s, apierrors.IsConflict(err), "an update of a recreated object returned %v", err)
 		requireEqual(s, "the recreated object", recreated, get(s, recreated))
 	}
+	s.rule = ruleWriteMissing
 	s.Delete(s.T, recreated)
 	_, err = u.update(s.Context(), first)
 	require.True(s, apierrors.IsNotFound(err), "an update of a deleted object returned %v", err)
 }
 
+// requireVersions checks the counters after a change. The expected object still has the old resource version.
+func requireVersions(s *suite, expected, stored metav1.Object) {
+	s.Helper()
+	s.rule = ruleNewVersion
+	require.NotEqual(s, expected.GetResourceVersion(), stored.GetResourceVersion(), "the server did not store the update")
+	s.rule = "The generation grows by one with each change of the template, and with no other write"
+	require.Equal(s, expected.GetGeneration(), stored.GetGeneration())
+	s.rule = "A patch that changes the template also increments the annotation deprecated.daemonset.template.generation"
+	require.Equal(s, expected.GetAnnotations()[appsv1.DeprecatedTemplateGeneration], stored.GetAnnotations()[appsv1.DeprecatedTemplateGeneration])
+	s.rule = ruleChange
+}
+
 func testRecordEvent(s *suite) {
+	s.rule = "RecordEvent publishes an event about the DaemonSet once, with its type, reason and note"
 	ds := refOf(s.daemonSet())
 	event := daemonset.Event{Type: corev1.EventTypeWarning, Reason: "FailedDaemonPod", Note: "Found failed daemon pod"}
 	s.API.RecordEvent(s.Context(), ds, event)

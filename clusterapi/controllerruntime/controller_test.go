@@ -88,7 +88,8 @@ func TestContractWithoutCache(t *testing.T) {
 				c, err := client.New(configFor(s), client.Options{Scheme: schemeWithAgent(t), Mapper: mapper()})
 				require.NoError(t, err)
 				h := apiserver.Harness(s.Cluster, r.recorded)
-				h.API = &controllerruntime.API{Client: c, Live: c, Owner: owner, Recorder: r}
+				h.API = &controllerruntime.API{Client: c, Live: c, Owner: owner, Recorder: r, AllPods: true}
+				h.OtherPodsNamespace = "other"
 				h.Sync = func(*testing.T) {}
 				h.StallServer = func(*testing.T) func() { return s.Stall() }
 				h.Unsupported = []contract.Capability{contract.PauseCache}

@@ -2,6 +2,7 @@ package e2e_test
 
 import (
 	"context"
+	"strings"
 	"testing"
 
 	"github.com/daemonplan/daemonplan/clusterapi/clientgo"
@@ -43,9 +44,23 @@ func TestContract(t *testing.T) {
 	}
 }
 
+// needsOtherPods reports whether a part of the contract needs the setup for Options.Scheduling. The others run with trimmed caches.
+func needsOtherPods(t *testing.T) bool {
+	t.Helper()
+	return strings.HasSuffix(t.Name(), "other_pods")
+}
+
+func transformFor(t *testing.T) cache.TransformFunc {
+	t.Helper()
+	if needsOtherPods(t) {
+		return nil
+	}
+	return trim.Object
+}
+
 func clientGoHarness(t *testing.T, s *contractServer) contract.Harness {
 	t.Helper()
-	factory := informers.NewSharedInformerFactoryWithOptions(kubernetes.NewForConfigOrDie(s.cached), 0, informers.WithTransform(trim.Object))
+	factory := informers.NewSharedInformerFactoryWithOptions(kubernetes.NewForConfigOrDie(s.cached), 0, informers.WithTransform(transformFor(t)))
 	caches, err := clientgo.NewCaches(factory)
 	require.NoError(t, err)
 	ctx, stop := context.WithCancel(t.Context())
@@ -67,6 +82,7 @@ func clientGoHarness(t *testing.T, s *contractServer) contract.Harness {
 			"revisions":  factory.Apps().V1().ControllerRevisions().Informer().GetStore(),
 		}
 	})
+	caches.AllPods = needsOtherPods(t)
 	h.API = &clientgo.API{
 		Caches: caches, Client: s.plane.Client, Recorder: broadcaster.NewRecorder(scheme.Scheme, corev1.EventSource{Component: "e2e"}),
 	}
@@ -84,13 +100,13 @@ func recorderFor(t *testing.T, s *contractServer) events.EventRecorder {
 func runtimeHarness(t *testing.T, s *contractServer) contract.Harness {
 	t.Helper()
 	h := s.harness(t, nil)
-	h.API = &controllerruntime.API{Client: s.client, Live: s.client, Recorder: recorderFor(t, s)}
+	h.API = &controllerruntime.API{Client: s.client, Live: s.client, Recorder: recorderFor(t, s), AllPods: true}
 	return h
 }
 
 func cachedRuntimeHarness(t *testing.T, s *contractServer) contract.Harness {
 	t.Helper()
-	c, err := ctrlcache.New(s.cached, ctrlcache.Options{Scheme: scheme.Scheme, DefaultTransform: trim.Object})
+	c, err := ctrlcache.New(s.cached, ctrlcache.Options{Scheme: scheme.Scheme, DefaultTransform: transformFor(t)})
 	require.NoError(t, err)
 	stores := map[string]cache.Store{}
 	for kind, object := range map[string]client.Object{
@@ -115,6 +131,6 @@ func cachedRuntimeHarness(t *testing.T, s *contractServer) contract.Harness {
 	})
 	require.NoError(t, err)
 	h := s.harness(t, func() map[string]cache.Store { return stores })
-	h.API = &controllerruntime.API{Client: cached, Live: s.client, Recorder: recorderFor(t, s)}
+	h.API = &controllerruntime.API{Client: cached, Live: s.client, Recorder: recorderFor(t, s), AllPods: needsOtherPods(t)}
 	return h
 }

@@ -74,12 +74,13 @@ func (s *contractServer) harness(t *testing.T, stores func() map[string]cache.St
 			t.Helper()
 			require.NoError(t, s.client.Status().Update(t.Context(), obj.DeepCopyObject().(client.Object)))
 		},
-		Delete:      s.delete,
-		Events:      s.events,
-		Sync:        func(t *testing.T) { t.Helper(); s.sync(t, stores) },
-		StallServer: s.stall,
-		Policies:    true,
-		Unsupported: []contract.Capability{contract.PauseCache},
+		Delete:             s.delete,
+		Events:             s.events,
+		Sync:               func(t *testing.T) { t.Helper(); s.sync(t, stores) },
+		StallServer:        s.stall,
+		OtherPodsNamespace: s.createNamespace(t),
+		Policies:           true,
+		Unsupported:        []contract.Capability{contract.PauseCache},
 	}
 	if stores != nil {
 		h.Unsupported = nil
