@@ -23,6 +23,7 @@ import (
 //     was not sent by then is never sent.
 //   - If Options.Owner is the kind of a custom resource, the adapter reads and writes this resource instead of a
 //     DaemonSet. It converts the resource to a DaemonSet with the same metadata, and writes the status back.
+//     If it cannot convert the resource, it leaves the spec empty. [Driver.Sync] then publishes a Warning event.
 type ClusterAPI interface {
 	Reader
 	Writer

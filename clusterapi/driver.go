@@ -51,7 +51,8 @@ func NewDriver(cfg Config) (*Driver, error) {
 	return d, nil
 }
 
-// Sync observes, plans and applies. If writes fail, the Result lists them.
+// Sync observes, plans and applies. If writes fail, the Result lists them. An invalid custom resource gets
+// a Warning event with the reason InvalidSpec, once for each generation and again every 30 minutes.
 //
 // The error joins an [ApplyError] for each of the first ten failed writes. After an error, callers should retry with an
 // exponential delay. Otherwise they sync again after Result.RequeueAfter, or earlier if an event affects the
@@ -84,6 +85,7 @@ func (d *Driver) observeAndApply(
 	}
 	plan, err := makePlan(observation)
 	if err != nil {
+		d.reportInvalid(ctx, observation, err)
 		return Result{}, err
 	}
 	if d.cfg.DryRun {

@@ -1,6 +1,7 @@
 package clusterapi_test
 
 import (
+	"errors"
 	"testing"
 	"time"
 
@@ -72,4 +73,28 @@ func TestWrongOwner(t *testing.T) {
 	require.Len(t, w.pods(), 1)
 	w.cluster.Run(time.Minute)
 	require.Empty(t, w.pods())
+}
+
+func TestInvalidOwnerEventsAreLimited(t *testing.T) {
+	owner := func(c *clusterapi.Config) { c.Options.Owner = schema.GroupVersionKind{Kind: "NodeAgent"} }
+	w := newTestCluster(t, 1, owner)
+	eventsAfter := func(field string) int {
+		w.client.Sync()
+		invalid := &daemonset.InvalidError{Field: field, Err: errors.New("is wrong")}
+		for range 5 {
+			_, err := w.driver.SyncWith(t.Context(), agent, func(*clusterapi.Observation) (daemonset.Plan, error) { return daemonset.Plan{}, invalid })
+			require.ErrorIs(t, err, invalid)
+		}
+		return len(w.cluster.Recorded())
+	}
+	require.Zero(t, eventsAfter("nodes[0]"), "the resource is not at fault")
+	require.Equal(t, 1, eventsAfter("daemonSet.spec"))
+	w.update("v2")
+	require.Equal(t, 2, eventsAfter("daemonSet.spec"), "a new generation")
+	w.cluster.Run(29 * time.Minute)
+	require.Equal(t, 2, eventsAfter("daemonSet.spec"))
+	w.cluster.Run(time.Minute)
+	require.Equal(t, 3, eventsAfter("daemonSet.spec"), "events expire")
+	w.restart(owner, func(c *clusterapi.Config) { c.DryRun = true })
+	require.Equal(t, 3, eventsAfter("daemonSet.spec"), "a dry run writes nothing")
 }

@@ -38,6 +38,9 @@ type state struct {
 
 	retryAt         time.Time // when the API server accepts writes again
 	retryGeneration int64     // generation of the DaemonSet that the delay is for
+
+	invalidAt         time.Time // of the last InvalidSpec event
+	invalidGeneration int64     // that this event is about
 }
 
 // syncLock prevents Observe and Apply from running at the same time. With Options.Scheduling, all DaemonSets

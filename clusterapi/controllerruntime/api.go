@@ -155,7 +155,7 @@ func (a *API) UpdateStatus(ctx context.Context, ds *appsv1.DaemonSet) (*appsv1.D
 	if err := a.Client.Status().Update(ctx, owner); err != nil {
 		return nil, err
 	}
-	return owner.DaemonSet(), nil
+	return convert(owner), nil
 }
 
 // RecordEvent implements clusterapi.Writer.

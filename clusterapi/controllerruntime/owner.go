@@ -4,6 +4,7 @@ import (
 	"context"
 
 	appsv1 "k8s.io/api/apps/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
@@ -16,6 +17,9 @@ type Owner interface {
 	// DaemonSet converts the resource. The DaemonSet has the ObjectMeta of the resource, and the last status that
 	// SetDaemonSetStatus received. It can share memory with the resource. The selector must never change, or the old
 	// pods lose their owner and keep running.
+	//
+	// Nil means that the resource cannot be converted. Such a resource, or one with an invalid DaemonSet, keeps its pods
+	// and gets a Warning event with the reason InvalidSpec.
 	DaemonSet() *appsv1.DaemonSet
 
 	// SetDaemonSetStatus changes the status of the resource. The controller then writes the status to the API server.
@@ -42,8 +46,16 @@ func (a *API) get(ctx context.Context, from client.Reader, key types.NamespacedN
 // as returns an object as a *T. It converts custom resources to DaemonSets. If the object is nil, it returns nil.
 func as[T any](object client.Object) *T {
 	if owner, ok := object.(Owner); ok {
-		object = owner.DaemonSet()
+		object = convert(owner)
 	}
 	typed, _ := any(object).(*T)
 	return typed
+}
+
+// convert never returns nil, because the Driver needs the metadata to publish an event.
+func convert(owner Owner) *appsv1.DaemonSet {
+	if ds := owner.DaemonSet(); ds != nil {
+		return ds
+	}
+	return &appsv1.DaemonSet{ObjectMeta: meta.AsPartialObjectMetadata(owner).ObjectMeta}
 }
