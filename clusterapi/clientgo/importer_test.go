@@ -20,11 +20,13 @@ import (
 
 func main() {
 	_, _ = clientgo.New(clientgo.Config{Client: &kubernetes.Clientset{}})
+	checkGoldenFiles()
 }
 `
 
 // TestImporterVersions builds a program that uses this module with each supported minor version of client-go. The go
 // command must not raise the version, because an older client-go does not build with a newer k8s.io/api.
+// The program also checks the golden files that each version has written.
 func TestImporterVersions(t *testing.T) {
 	t.Setenv("GOWORK", "off")
 	checkout, err := filepath.Abs("../..")
@@ -41,12 +43,13 @@ func TestImporterVersions(t *testing.T) {
 				return string(out)
 			}
 			require.NoError(t, os.WriteFile(filepath.Join(dir, "main.go"), []byte(importer), 0o600))
+			require.NoError(t, os.CopyFS(dir, os.DirFS(filepath.Join(checkout, "daemonset", "plantest", "testdata", "importer"))))
 			run("mod", "init", "example.com/importer")
 			run("mod", "edit", "-require=k8s.io/client-go@"+version,
 				"-replace=github.com/daemonplan/daemonplan="+checkout,
 				"-replace=github.com/daemonplan/daemonplan/clusterapi/clientgo="+filepath.Join(checkout, "clusterapi", "clientgo"))
 			run("mod", "tidy")
-			run("build", "-o", filepath.Join(dir, "importer"))
+			run("run", ".", "v0.35", "v0.36", "v0.37", "digests")
 			require.Equal(t, version, strings.TrimSpace(run("list", "-m", "-f", "{{.Version}}", "k8s.io/client-go")))
 		})
 	}

@@ -43,6 +43,7 @@ func DaemonSet(key string, options ...DaemonSetOption) *appsv1.DaemonSet {
 	for _, option := range options {
 		option(ds)
 	}
+	remember(&ds.Spec.Template)
 	return ds
 }
 

@@ -30,30 +30,47 @@ type T interface {
 //
 // The values 0, false, no and off count as not set.
 // Review the changes before you commit them, because a changed file is changed behaviour.
+//
+// Revision hashes depend on the version of k8s.io/api. A hash in the file also matches if v0.35, v0.36 or v0.37 computes it
+// for the same template. Golden adds lines with digests, which identify the templates without such a version.
+// A file without these lines cannot detect a change of the template that keeps a fixture's hash and the text of the plan.
 func Golden(t T, file string, plan daemonset.Plan) {
 	t.Helper()
-	GoldenText(t, file, daemonset.Describe(plan))
+	describe(plan).check(t, file)
 }
 
 // GoldenText does the same as [Golden] for any text, for example of a simulation.
+// It writes the text without digests.
+//
+// To match a hash of another version, it can need the template. It knows the templates that [DaemonSet], [Pod], [Snapshot],
+// [Load], [Compute] and [Golden] have seen. If you build or change a DaemonSet yourself, pass it to one of them first.
+//
+// In a file of another version, GoldenText ignores the sums of customized pods. If a hash has another length, it also
+// ignores white space.
 func GoldenText(t T, file, got string) {
+	t.Helper()
+	result{text: got}.check(t, file)
+}
+
+func (r result) check(t T, file string) {
 	t.Helper()
 	content, err := os.ReadFile(file)
 	missing := errors.Is(err, fs.ErrNotExist)
 	want := strings.ReplaceAll(string(content), "\r\n", "\n") // git can change the line ends
+	diff := r.diff(want)
 	switch {
 	case err != nil && !missing:
 		t.Fatalf("plantest: %v", err)
-	case !missing && got == want:
+	case !missing && diff == "":
 	case updating():
-		if err := write(file, got); err != nil {
+		if err := write(file, r.content()); err != nil {
 			t.Fatalf("plantest: %v", err)
 		}
 		t.Logf("wrote %s", file)
 	case missing:
 		t.Fatalf("plantest: %s does not exist; UPDATE_GOLDEN=1 writes it", file)
 	default:
-		t.Errorf("%s differs (- file, + test); UPDATE_GOLDEN=1 writes it:\n%s", file, diffLines(want, got))
+		t.Errorf("%s differs (- file, + test); UPDATE_GOLDEN=1 writes it:\n%s", file, diff)
 	}
 }
 
@@ -106,6 +123,7 @@ func Compute(t T, s daemonset.Snapshot) daemonset.Plan {
 	if err != nil {
 		t.Fatalf("plantest: %v", err)
 	}
+	rememberObjects(s.Objects)
 	return plan
 }
 

@@ -18,18 +18,32 @@ import (
 // The test fails if the files cannot be read, or for [dump.Cluster.Typos]. Load logs what was skipped or seems to be missing.
 func Load(tb testing.TB, paths ...string) daemonset.Snapshot {
 	tb.Helper()
+	return snapshotOf(tb, loadCluster(tb, paths...), "")
+}
+
+func loadCluster(tb testing.TB, paths ...string) *dump.Cluster {
+	tb.Helper()
 	cluster, err := dump.Load(paths...)
 	if err != nil {
 		tb.Fatalf("plantest: %v", err)
 	}
-	s, err := cluster.Snapshot("")
-	if err = cmp.Or(cluster.Typos(), err); err != nil {
+	if err := cluster.Typos(); err != nil {
 		tb.Fatalf("plantest: %v", err)
 	}
 	notes, _ := cluster.Check(cluster.DaemonSets()...) // Snapshot returns the same error
 	for _, note := range append(notes, cluster.Notes()...) {
 		tb.Logf("plantest: %v: %s", paths, note)
 	}
+	return cluster
+}
+
+func snapshotOf(tb testing.TB, cluster *dump.Cluster, name string) daemonset.Snapshot {
+	tb.Helper()
+	s, err := cluster.Snapshot(name)
+	if err != nil {
+		tb.Fatalf("plantest: %v", err)
+	}
+	rememberObjects(s.Objects)
 	if s.Now.IsZero() {
 		s.Now = Now()
 	}

@@ -58,5 +58,6 @@ func compute(s daemonset.Snapshot) daemonset.Plan {
 	if err != nil {
 		panic(fmt.Sprintf("plantest: %v", err))
 	}
+	remember(&s.Objects.DaemonSet.Spec.Template)
 	return plan
 }

@@ -30,7 +30,7 @@ var imports = map[string][]string{
 	"daemonset/simulate":           {"daemonset", "daemonset/internal/capacity", "daemonset/internal/inspect", "daemonset/internal/plain", "daemonset/steer", "placement", "rollout", "backoff", "expectations", "internal/lifecycle"},
 	"daemonset/steer":              {"daemonset", "daemonset/internal/condition", "rollout", "rollout/policy"},
 	"daemonset/dump":               {"daemonset/internal/inspect", "daemonset", "daemonset/internal/plain", "rollout/policy", "rollout", "internal/yamltext"},
-	"daemonset/plantest":           {"daemonset", "daemonset/dump"},
+	"daemonset/plantest":           {"daemonset", "daemonset/dump", "daemonset/steer", "rollout/policy"},
 	"clusterapi":                   {"daemonset", "daemonset/events", "backoff", "expectations"}, // without placement and rollout, because it makes no decisions
 	"clusterapi/trim":              {"placement"},
 	"clusterapi/contract":          {"clusterapi", "daemonset", "placement"},

@@ -1,0 +1,125 @@
+package plantest
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/daemonplan/daemonplan/daemonset"
+)
+
+var (
+	hashPattern    = regexp.MustCompile(`[` + hashDigits + `]{4,}`)
+	revisionDigest = regexp.MustCompile(`(?m)^digest  [` + hashDigits + `]+  [0-9A-F]{16}\n`)
+	templateDigest = regexp.MustCompile(`(?m)^digest  template  [0-9A-F]{16}\n`)
+	podSum         = regexp.MustCompile(`(?m)^(create  .*  hash=)[0-9a-f]+$`)
+	equalHashes    = regexp.MustCompile(`(?m)^equal  .*$`)
+	sortedByName   = regexp.MustCompile(`(?m)(^(adopt|release)  .*\n)+|(^relabel  .*\n)+|(^warning  .*\n)+|` +
+		`(^history  update  .*\n)+|(^history  delete  .*DuplicateRevision\n)+`)
+)
+
+// result is what a test compares with a golden file.
+type result struct {
+	text    string
+	plans   []daemonset.Plan // that the text describes, if they are known
+	fixture string           // hashes in this text do not depend on the version
+}
+
+func describe(plans ...daemonset.Plan) result {
+	var texts []string
+	for _, plan := range plans {
+		rememberPlan(plan)
+		texts = append(texts, daemonset.Describe(plan)+origin{template: withoutRevision(plan.Template)}.digestLine("template"))
+	}
+	return result{text: strings.Join(texts, "\n"), plans: plans}
+}
+
+// content returns the text for a new file.
+func (r result) content() string {
+	lines := []string{r.text}
+	for _, hash := range hashesOnlyIn(r.text, r.fixture) {
+		if o, ok := originOf(hash); ok && r.plans != nil {
+			lines = append(lines, o.digestLine(hash))
+		}
+	}
+	return strings.Join(lines, "")
+}
+
+// diff returns the differences from the content of a file, except those that the version of k8s.io/api causes.
+func (r result) diff(file string) string {
+	if file == r.text {
+		return ""
+	}
+	want, got := revisionDigest.ReplaceAllString(file, ""), r.text
+	if !templateDigest.MatchString(want) || !templateDigest.MatchString(got) {
+		want, got = templateDigest.ReplaceAllString(want, ""), templateDigest.ReplaceAllString(got, "")
+	}
+	names := r.namesIn(file)
+	if len(names) == 0 {
+		return diffLines(want, got)
+	}
+	want, got = sortNames(want), sortNames(r.rename(got, names))
+	if r.plans == nil { // the sum of a customized pod covers the revision hash, and only the plan has the rest
+		want, got = podSum.ReplaceAllString(want, "$1"), podSum.ReplaceAllString(got, "$1")
+		resized := slices.ContainsFunc(names, func(n renaming) bool { return len(n.ours) != len(n.theirs) })
+		if resized && slices.Equal(strings.Fields(want), strings.Fields(got)) { // columns and line breaks move
+			return ""
+		}
+	}
+	return diffLines(want, got)
+}
+
+// renaming contains the hashes of one template in the test and in the file.
+type renaming struct{ ours, theirs string }
+
+func (r result) namesIn(file string) []renaming {
+	var names []renaming
+	candidates := hashesOnlyIn(file, r.text+r.fixture)
+	for _, ours := range hashesOnlyIn(r.text, file+r.fixture) {
+		same := func(theirs string) bool { return shareStem(ours, theirs) }
+		if o, ok := originOf(ours); ok {
+			hashes := hashesOf(*o.template, o.salt)
+			same = func(theirs string) bool {
+				return slices.Contains(hashes, theirs) || strings.Contains(file, o.digestLine(theirs))
+			}
+		}
+		if i := slices.IndexFunc(candidates, same); i >= 0 {
+			names = append(names, renaming{ours, candidates[i]})
+			candidates = slices.Delete(candidates, i, i+1)
+		}
+	}
+	return names
+}
+
+func hashesOnlyIn(text, other string) []string {
+	hashes := hashPattern.FindAllString(text, -1)
+	slices.Sort(hashes)
+	return slices.DeleteFunc(slices.Compact(hashes), func(hash string) bool { return strings.Contains(other, hash) })
+}
+
+// rename replaces the hashes, and the sums of customized pods that depend on them.
+func (r result) rename(text string, names []renaming) string {
+	var pairs []string
+	for _, n := range names {
+		pairs = append(pairs, n.ours, n.theirs)
+	}
+	hashes := strings.NewReplacer(pairs...)
+	for _, plan := range r.plans {
+		for _, create := range plan.Creates {
+			pod := jsonOf(create.Template)
+			pairs = append(pairs, fmt.Sprintf("hash=%x\n", sumOf(pod)), fmt.Sprintf("hash=%x\n", sumOf(hashes.Replace(pod))))
+		}
+	}
+	return strings.NewReplacer(pairs...).Replace(text)
+}
+
+// sortNames sorts the parts of a plan whose order depends on names, which can contain hashes.
+func sortNames(text string) string {
+	text = equalHashes.ReplaceAllStringFunc(text, func(line string) string {
+		return "equal  " + strings.Join(slices.Sorted(strings.FieldsSeq(strings.TrimPrefix(line, "equal"))), "  ")
+	})
+	return sortedByName.ReplaceAllStringFunc(text, func(lines string) string {
+		return strings.Join(slices.Sorted(strings.Lines(lines)), "")
+	})
+}
