@@ -56,13 +56,13 @@ func (d *Driver) podChanged(prev, cur *corev1.Pod) []types.NamespacedName {
 	if cur == nil && d.sharedPods != nil {
 		d.sharedPods.Deleted(object(daemonset.PodKind, key.Namespace, key.Name), prev.UID)
 	}
-	wentBack := restored(prev, cur)
+	wentBack, all := restored(prev, cur), d.cfg.readsOtherPods()
 	for ds, s := range d.daemonSets {
-		if ds.Namespace == key.Namespace {
+		if all || ds.Namespace == key.Namespace {
 			if wentBack {
 				s.objectRestored(object(daemonset.PodKind, key.Namespace, key.Name))
 			}
-			s.update(func() { s.podChanged(key, prev, cur) })
+			s.update(func() { d.updatePod(s, prev, cur) })
 		}
 		if cur == nil {
 			s.pods.Deleted(object(daemonset.PodKind, key.Namespace, key.Name), prev.UID)
@@ -71,12 +71,13 @@ func (d *Driver) podChanged(prev, cur *corev1.Pod) []types.NamespacedName {
 	return d.suspensions.PodChanged(prev, cur)
 }
 
-func (s *state) podChanged(key types.NamespacedName, prev, cur *corev1.Pod) {
-	known := s.planner.Pod(key)
+func (d *Driver) updatePod(s *state, prev, cur *corev1.Pod) {
+	key := keyOf(prev, cur)
+	known, needed := s.planner.Pod(key), cur != nil && (d.cfg.readsOtherPods() || mayOwn(s.uid, cur))
 	switch {
-	case known == nil && (cur == nil || !mayOwn(s.uid, cur)):
+	case known == nil && !needed:
 	case !isNews(s, known, prev, cur):
-	case cur != nil && mayOwn(s.uid, cur):
+	case needed:
 		s.planner.PutPod(cur)
 	default:
 		s.planner.RemovePod(key)
@@ -116,7 +117,7 @@ func (d *Driver) nodeChanged(prev, cur *corev1.Node) []types.NamespacedName {
 			s.reload()
 		}
 	}
-	readsAllFields := d.cfg.Options.CustomizePod != nil || d.cfg.Options.Policy != nil || d.cfg.Options.Steer
+	readsAllFields := d.cfg.Options.CustomizePod != nil || d.cfg.Options.Policy != nil || d.cfg.Options.Steer || d.cfg.readsOtherPods()
 	if cur != nil && !readsAllFields && !events.AffectsPlacement(prev, cur) {
 		return suspended
 	}

@@ -22,8 +22,12 @@ type Config struct {
 
 	// Incremental makes a sync cheap, because it reads only what changed since the previous one. The caller must
 	// pass every event of DaemonSets, pods, nodes and ControllerRevisions to an EventMapper of the Driver.
-	// Otherwise plans are wrong. With Options.Scheduling or Options.Surge, Incremental has no effect.
+	// Otherwise plans are wrong. With Options.Scheduling or Options.Surge, Incremental has no effect without AllPodEvents.
 	Incremental bool
+
+	// AllPodEvents promises that the EventMapper gets the events of all pods that Observe returns, including OtherPods.
+	// The pods and nodes in events must be as complete as those of Observe.
+	AllPodEvents bool
 
 	// DryRun makes Sync plan without applying. Result.Plan shows what it would do.
 	DryRun bool
@@ -68,7 +72,7 @@ func (c Config) withDefaults() (Config, error) {
 		return c, errors.New("clusterapi: Config.Options.Backoff differs from the policy of Config.Backoff")
 	}
 	c.Options.Backoff = c.Backoff.Policy
-	c.Incremental = c.Incremental && !c.readsOtherPods()
+	c.Incremental = c.Incremental && (c.AllPodEvents || !c.readsOtherPods())
 	if c.Now == nil {
 		c.Now = time.Now //nolint:forbidigo // the only clock of the Driver
 	}

@@ -33,6 +33,7 @@ type Driver struct {
 	sharedLock  *syncLock                  // if not nil, all DaemonSets share it
 	sharedPods  *expectations.Expectations // if not nil, all DaemonSets share them
 	suspensions events.Suspensions
+	warned      bool // whether the log says that other pods are missing
 }
 
 // NewDriver returns a Driver, or an error if cfg is invalid.
@@ -123,7 +124,7 @@ func (d *Driver) Observe(ctx context.Context, key types.NamespacedName) (*Observ
 	now := d.cfg.Now()
 	ds := s.planner.DaemonSet()
 	d.cfg.Backoff.Prune(now)
-	if err := s.postponed(now); err != nil {
+	if err := d.postponed(s, now); err != nil {
 		return nil, err
 	}
 	if !d.cfg.Select(ds) {
@@ -140,12 +141,12 @@ func (d *Driver) Observe(ctx context.Context, key types.NamespacedName) (*Observ
 // load reads everything that the plan of a DaemonSet depends on, unless events keep the planner up to date.
 func (d *Driver) load(ctx context.Context, key types.NamespacedName, s *state) error {
 	d.mu.Lock()
+	d.suspensions.BeginSync(key)
 	if s.loaded {
 		d.mu.Unlock()
 		return nil
 	}
 	s.loading = d.cfg.Incremental
-	d.suspensions.BeginSync(key)
 	d.mu.Unlock()
 
 	var objects daemonset.Objects
@@ -172,11 +173,22 @@ func (d *Driver) load(ctx context.Context, key types.NamespacedName, s *state) e
 		return &PostponedError{Reason: "the DaemonSet was recreated", After: time.Millisecond}
 	}
 	s.loaded = d.cfg.Incremental
+	d.warnWithoutOtherPods(ctx, objects)
 	d.setObjects(s, objects)
 	for _, change := range changes {
 		change()
 	}
 	return nil
+}
+
+// warnWithoutOtherPods logs once that the adapter seems to read only the namespace of the DaemonSet.
+func (d *Driver) warnWithoutOtherPods(ctx context.Context, o daemonset.Objects) {
+	if d.warned || d.cfg.Options.Scheduling == nil || d.cfg.Options.Occupancy != nil || o.OtherPods != nil ||
+		slices.ContainsFunc(o.Pods, func(pod *corev1.Pod) bool { return pod != nil && pod.Namespace != o.DaemonSet.Namespace }) {
+		return
+	}
+	d.warned = true
+	d.cfg.Logger.WarnContext(ctx, "Observe returned no OtherPods; without the pods of all namespaces, Options.Scheduling can bind pods to full nodes")
 }
 
 func (d *Driver) setObjects(s *state, objects daemonset.Objects) {

@@ -99,19 +99,35 @@ func (d *Driver) forget(key types.NamespacedName) {
 
 // postponed returns a PostponedError if the API server requested a delay, or if the cache is older than
 // the writes of the Driver. A changed DaemonSet ends the requested delay.
-func (s *state) postponed(now time.Time) error {
+func (d *Driver) postponed(s *state, now time.Time) error {
 	wait := s.retryAt.Sub(now)
 	if wait > 0 && wait <= maxRetryAfter && s.planner.DaemonSet().Generation == s.retryGeneration {
 		return &PostponedError{Reason: "the API server requested a delay", After: wait}
 	}
 	o, stale := s.objects.Unsatisfied(now, s.cached)
 	if !stale {
-		o, stale = s.pods.Unsatisfied(now, s.cached)
+		o, stale = s.pods.Unsatisfied(now, func(pod expectations.Object) *metav1.ObjectMeta {
+			d.reloadIfDifferent(pod, s.cached(pod))
+			return s.cached(pod)
+		})
 	}
 	if stale {
 		return &PostponedError{Reason: fmt.Sprintf("the cache does not show the last write to %s %s", o.Kind, o.Name), After: postponedDelay}
 	}
 	return nil
+}
+
+// reloadIfDifferent reloads the planners that have another version of a pod. A planner that was just loaded can be ahead of
+// the events. It then ends a shared expectation, which the other planners still need.
+func (d *Driver) reloadIfDifferent(pod expectations.Object, seen *metav1.ObjectMeta) {
+	if d.sharedPods == nil {
+		return
+	}
+	for _, s := range d.daemonSets {
+		if known := s.cached(pod); known != seen && (known == nil || seen == nil || known.ResourceVersion != seen.ResourceVersion) {
+			s.reload()
+		}
+	}
 }
 
 // cached returns the metadata of an object in the cache, or nil.

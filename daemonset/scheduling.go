@@ -17,7 +17,14 @@ import (
 type scheduling struct {
 	fit     *fit.Matcher             // nil if the plan does not depend on other pods
 	others  map[string][]*corev1.Pod // pods of other owners by node; nil with Options.Occupancy
-	blocked map[string]*node         // nodes that can be suspended, or whose surge is blocked
+	blocked map[*node]blockedNode
+	byName  []blockedNode // the values of blocked; nil until a plan lists one
+}
+
+// blockedNode is a node that is suspended, or whose surge is blocked.
+type blockedNode struct {
+	node  *node
+	codes []placement.Code // why it is suspended; nil if it is not
 }
 
 // readsOtherPods reports whether the plan depends on the pods of other owners.
@@ -29,7 +36,7 @@ func (r *rules) readsOtherPods() bool {
 // v1.12, the pods of the DaemonSet do not take space from their own replacements.
 func (c *cluster) readOtherPods() {
 	if c.fit == nil {
-		c.fit, c.blocked = c.ds.fitMatcher(c.options, &c.template.Spec), map[string]*node{}
+		c.fit, c.blocked = c.ds.fitMatcher(c.options, &c.template.Spec), map[*node]blockedNode{}
 	}
 	if c.options.Occupancy != nil { // its results change without notice
 		c.markAllChanged()
@@ -39,7 +46,7 @@ func (c *cluster) readOtherPods() {
 	}
 	for _, n := range c.changed {
 		if n.obj != nil {
-			c.setDecision(n, c.decideFit(n))
+			c.setDecision(n, c.fitFor(n).Decide(n.obj, c.occupancy(n), n.podObjects()...))
 		}
 	}
 }
@@ -126,45 +133,41 @@ func (e *evaluator) occupancy(n *node) *fit.Occupancy {
 	return used
 }
 
-// decideFit returns whether a node can run a pod. A conflict with a newer, pending pod only suspends the node of a ready pod.
-func (e *evaluator) decideFit(n *node) placement.Decision {
-	matcher, own := e.fitFor(n), n.podObjects()
-	decision := matcher.Decide(n.obj, e.occupancy(n), own...)
-	if decision != placement.Exclude || e.others == nil {
-		return decision
-	}
-	established := &fit.Occupancy{}
-	for _, other := range e.others[n.name] {
-		if !slices.ContainsFunc(n.pods, func(p pod) bool { return p.precedes(other) }) {
-			established.Add(other)
-		}
-	}
-	if decision = matcher.Decide(n.obj, established, own...); decision == placement.Run {
-		return placement.Suspend
-	}
-	return decision
-}
-
-// precedes reports whether the pod is ready, and the other pod is pending and not older.
-func (p *pod) precedes(other *corev1.Pod) bool {
-	pending := other.Status.Phase == corev1.PodPending || other.Spec.NodeName == ""
-	return pending && p.state == Live && p.isReady() && !other.CreationTimestamp.Before(&p.obj.CreationTimestamp)
-}
-
-// trackBlocked records whether a plan may have to list an evaluated node.
+// trackBlocked records whether plans must list an evaluated node.
 func (c *cluster) trackBlocked(n *node) {
 	if c.fit == nil {
 		return
 	}
-	delete(c.blocked, n.name)
-	if n.outcome.update.Reason == rollout.SurgeBlocked ||
-		n.obj != nil && n.decision != placement.Run && c.matcher.Decide(n.obj) == placement.Run {
-		c.blocked[n.name] = n
+	old, was := c.blocked[n]
+	codes := c.suspensionCodes(n)
+	is := codes != nil || n.surgeBlocked()
+	if is == was && slices.Equal(old.codes, codes) {
+		return
+	}
+	c.blocked[n] = blockedNode{node: n, codes: codes}
+	if c.byName != nil { // one change must not sort all nodes again
+		at, _ := slices.BinarySearchFunc(c.byName, c.blocked[n], compareBlocked)
+		c.byName = slices.Delete(c.byName, at, at+toInt(was))
+		if is {
+			c.byName = slices.Insert(c.byName, at, c.blocked[n])
+		}
+	}
+	if !is {
+		delete(c.blocked, n)
 	}
 }
 
-func (c *cluster) blockedNodes() []*node {
-	return slices.SortedFunc(maps.Values(c.blocked), func(a, b *node) int { return strings.Compare(a.name, b.name) })
+func (n *node) surgeBlocked() bool {
+	return n.outcome.update.Reason == rollout.SurgeBlocked && n.outcome.wait == nil
+}
+
+func compareBlocked(a, b blockedNode) int { return strings.Compare(a.node.name, b.node.name) }
+
+func (c *cluster) blockedNodes() []blockedNode {
+	if c.byName == nil {
+		c.byName = slices.SortedFunc(maps.Values(c.blocked), compareBlocked)
+	}
+	return c.byName
 }
 
 // placementOf returns whether a node can run a pod, with all findings that prevent it.
@@ -222,35 +225,48 @@ func (s Suspension) text() string {
 	return strings.Join(codes, " ")
 }
 
+// suspensionCodes returns why a node is suspended, or nil.
+func (e *evaluator) suspensionCodes(n *node) []placement.Code {
+	if e.options.Scheduling == nil || n.obj == nil || slices.ContainsFunc(n.pods, func(p pod) bool { return p.state == Live }) {
+		return nil
+	}
+	if e.matcher.Decide(n.obj) != placement.Run { // the deletion of other pods does not help
+		return nil
+	}
+	var codes []placement.Code
+	for _, f := range e.placementOf(n).Findings {
+		if isPermanent(f) {
+			return nil
+		}
+		if !slices.Contains(codes, f.Code) {
+			codes = append(codes, f.Code)
+		}
+	}
+	return codes
+}
+
 // planSuspensions lists the suspended nodes, and adds an event for each that is new or has new codes.
 func (c *cluster) planSuspensions(plan *Plan, previous []Suspension) {
 	if c.options.Scheduling == nil {
 		return
 	}
-	known := make(map[string][]placement.Code, len(previous))
-	for _, s := range previous {
-		known[s.Node] = s.Codes
+	byNode := func(a, b Suspension) int { return strings.Compare(a.Node, b.Node) }
+	if !slices.IsSortedFunc(previous, byNode) {
+		previous = slices.SortedStableFunc(slices.Values(previous), byNode)
 	}
-	for _, n := range c.blockedNodes() {
-		if n.obj == nil || slices.ContainsFunc(n.pods, func(p pod) bool { return p.state == Live }) {
+	for i, b := range c.blockedNodes() {
+		if b.codes == nil {
 			continue
 		}
-		if c.matcher.Decide(n.obj) != placement.Run { // the deletion of other pods does not help
-			continue
-		}
-		findings := c.placementOf(n).Findings
-		if len(findings) == 0 || slices.ContainsFunc(findings, isPermanent) {
-			continue
-		}
-		s := Suspension{Node: n.name}
-		for _, f := range findings {
-			if !slices.Contains(s.Codes, f.Code) {
-				s.Codes = append(s.Codes, f.Code)
+		var known []placement.Code
+		for ; len(previous) > 0 && previous[0].Node <= b.node.name; previous = previous[1:] {
+			if previous[0].Node == b.node.name {
+				known = previous[0].Codes
 			}
 		}
-		plan.Suspended = append(plan.Suspended, s)
-		if !slices.Equal(known[s.Node], s.Codes) {
-			plan.Events = append(plan.Events, suspendedEvent(n, findings))
+		plan.Suspended = append(slices.Grow(plan.Suspended, len(c.blocked)-i), Suspension{Node: b.node.name, Codes: slices.Clone(b.codes)})
+		if !slices.Equal(known, b.codes) {
+			plan.Events = append(plan.Events, suspendedEvent(b.node, c.placementOf(b.node).Findings))
 		}
 	}
 }
@@ -260,9 +276,9 @@ func (c *cluster) planSurgeBlocked(plan *Plan) {
 	if c.fit == nil {
 		return
 	}
-	for _, n := range c.blockedNodes() {
-		if n.outcome.update.Reason == rollout.SurgeBlocked && n.outcome.wait == nil {
-			plan.SurgeBlocked = append(plan.SurgeBlocked, n.name)
+	for _, b := range c.blockedNodes() {
+		if b.node.surgeBlocked() {
+			plan.SurgeBlocked = append(plan.SurgeBlocked, b.node.name)
 		}
 	}
 }

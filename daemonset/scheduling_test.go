@@ -7,12 +7,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/plantest"
+	"github.com/daemonplan/daemonplan/placement"
 	"github.com/daemonplan/daemonplan/placement/fit"
 )
 
@@ -65,23 +67,87 @@ func TestOtherPodsCount(t *testing.T) {
 	}
 }
 
+func TestContestedPodStays(t *testing.T) {
+	disk := []corev1.Volume{{VolumeSource: corev1.VolumeSource{AWSElasticBlockStore: &corev1.AWSElasticBlockStoreVolumeSource{VolumeID: "d"}}}}
+	ds := plantest.DaemonSet("ns/agent", plantest.HostPort(9100))
+	ds.Spec.Template.Spec.Volumes = disk
+	pinned, planned, withDisk, running := rivalPod(1, 0, 9100), rivalPod(1, 0, 9100), rivalPod(1, 0, 0), rivalPod(1, 0, 9100)
+	pinned.Spec.NodeName, pinned.Spec.Affinity = "", &corev1.Affinity{NodeAffinity: &corev1.NodeAffinity{
+		RequiredDuringSchedulingIgnoredDuringExecution: &corev1.NodeSelector{NodeSelectorTerms: []corev1.NodeSelectorTerm{{
+			MatchFields: []corev1.NodeSelectorRequirement{{Key: "metadata.name", Operator: corev1.NodeSelectorOpIn, Values: []string{"n0"}}},
+		}}},
+	}}
+	planned.Name, planned.Status.Phase, planned.CreationTimestamp.Time = "", "", time.Time{}
+	withDisk.Spec.Volumes, running.Status.Phase = disk, corev1.PodRunning
+	ready, notReady := plantest.Pod(ds, "n0"), plantest.Pod(ds, "n0", plantest.NotReady())
+	for name, c := range map[string]struct {
+		own, rival *corev1.Pod
+		code       placement.Code
+		want       placement.Decision
+	}{
+		"bound":     {ready, rivalPod(1, 0, 9100), placement.HostPortTaken, placement.Suspend},
+		"pinned":    {ready, pinned, placement.HostPortTaken, placement.Suspend},
+		"planned":   {ready, planned, placement.HostPortTaken, placement.Suspend},
+		"disk":      {ready, withDisk, placement.VolumeConflict, placement.Suspend},
+		"running":   {ready, running, placement.HostPortTaken, placement.Exclude},
+		"not ready": {notReady, pinned, placement.HostPortTaken, placement.Exclude},
+	} {
+		for _, occupancy := range []daemonset.OccupancyFunc{nil, func(string) *fit.Occupancy { return fit.NewOccupancy(c.own, c.rival) }} {
+			s := plantest.Snapshot(ds, twoSlotCluster(1).Objects.Nodes[0], c.own)
+			if occupancy == nil {
+				s.Objects.OtherPods = []*corev1.Pod{c.rival}
+			}
+			plan, err := daemonset.Compute(s, daemonset.Options{Scheduling: &fit.Options{}, Occupancy: occupancy})
+			require.NoError(t, err, name)
+			require.Equal(t, c.want == placement.Exclude, len(plan.Deletes) > 0, name)
+			require.Equal(t, c.want, plan.Nodes[0].Placement.Decision, name)
+			require.Equal(t, c.code, plan.Nodes[0].Placement.Findings[0].Code, name)
+		}
+	}
+}
+
 func TestPlannerFollowsOtherPods(t *testing.T) {
-	s, o, random := twoSlotCluster(4), daemonset.Options{Scheduling: &fit.Options{}}, rand.New(rand.NewPCG(2, 2))
-	s.Objects.Pods = s.Objects.Pods[:2]
-	p := daemonset.NewPlanner(o)
-	p.Load(s.Objects)
-	for step := range 300 {
-		pod := rivalPod(random.IntN(8), random.IntN(5), 9100+random.IntN(3))
-		if random.IntN(3) == 0 {
-			p.RemovePod(types.NamespacedName{Namespace: pod.Namespace, Name: pod.Name})
-		} else {
-			p.PutPod(pod)
+	for _, o := range []daemonset.Options{
+		{Scheduling: &fit.Options{}}, {Scheduling: &fit.Options{}, Surge: daemonset.SurgeOrReplace},
+		{Surge: daemonset.SurgeIfFits}, {Surge: daemonset.SurgeOrReplace},
+	} {
+		s, random, p := twoSlotCluster(4), rand.New(rand.NewPCG(2, 2)), daemonset.NewPlanner(o)
+		for _, pod := range s.Objects.Pods {
+			pod.Labels["controller-revision-hash"], pod.Labels["pod-template-generation"] = "old", "0"
 		}
-		got, err := p.Plan(daemonset.ControllerState{Now: s.Now})
-		want, _ := daemonset.Compute(p.Snapshot(), o)
-		if want.Nodes = nil; err != nil || !reflect.DeepEqual(got, want) {
-			t.Fatalf("step %d: got %v, %v; want %v", step, got, err, want)
+		s.Objects.DaemonSet.Spec.Template.Spec.Containers[0].Ports[0].HostPort++ // two pods can fit
+		p.Load(s.Objects)
+		state, suspended, blocked := daemonset.ControllerState{Now: s.Now}, 0, 0
+		for step := range 250 {
+			changeOccupancy(p, s.Objects, random)
+			got, err := p.Plan(state)
+			want, _ := daemonset.Compute(p.Snapshot(), o)
+			if want.Nodes = nil; err != nil || !reflect.DeepEqual(got, want) {
+				t.Fatalf("step %d: got %v, %v; want %v", step, got, err, want)
+			}
+			state.Suspended, suspended, blocked = got.Suspended, suspended+len(got.Suspended), blocked+len(got.SurgeBlocked)
 		}
+		require.Positive(t, blocked)
+		require.Equal(t, o.Scheduling != nil, suspended > 0)
+	}
+}
+
+// changeOccupancy puts or removes one node, own pod or other pod.
+func changeOccupancy(p *daemonset.Planner, o daemonset.Objects, random *rand.Rand) {
+	pod, node := rivalPod(random.IntN(8), random.IntN(5), 9100+random.IntN(3)), o.Nodes[random.IntN(len(o.Nodes))]
+	pod.Status.Phase = []corev1.PodPhase{corev1.PodPending, corev1.PodRunning, corev1.PodFailed}[random.IntN(3)]
+	if random.IntN(3) == 0 {
+		pod = o.Pods[random.IntN(len(o.Pods))]
+	}
+	switch random.IntN(12) {
+	case 0:
+		p.RemoveNode(node.Name)
+	case 1, 2, 3:
+		p.PutNode(node)
+	case 4, 5:
+		p.RemovePod(types.NamespacedName{Namespace: pod.Namespace, Name: pod.Name})
+	default:
+		p.PutPod(pod)
 	}
 }
 

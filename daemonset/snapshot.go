@@ -40,7 +40,8 @@ type Objects struct {
 	// namespace. Revisions of other owners show which names are taken.
 	Revisions []*appsv1.ControllerRevision `json:"controllerRevisions,omitempty"`
 	// OtherPods are the pods of other owners in all namespaces. Only plans with Options.Scheduling or
-	// Options.Surge read them, and only if Options.Occupancy is nil.
+	// Options.Surge read them, and only if Options.Occupancy is nil. A plan cannot tell an empty node from
+	// missing pods: with Options.Scheduling, it then binds pods to full nodes. A Driver logs a warning if it gets none.
 	OtherPods []*corev1.Pod `json:"others,omitempty"`
 	// Events are optional, and plans never read them. The packages status and explain find causes in them.
 	Events []*corev1.Event `json:"events,omitempty"`

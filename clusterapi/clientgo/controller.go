@@ -96,7 +96,7 @@ func New(cfg Config) (*Controller, error) {
 	}
 	caches.AllPods = readsAllPods(cfg)
 	c := &Controller{cfg: cfg, api: &API{Caches: caches, Client: cfg.Client, Recorder: cfg.Recorder}}
-	cfg.Driver.API, cfg.Driver.Incremental = c.api, true
+	cfg.Driver.API, cfg.Driver.Incremental, cfg.Driver.AllPodEvents = c.api, true, true
 	if c.driver, err = clusterapi.NewDriver(cfg.Driver); err != nil {
 		return nil, err
 	}

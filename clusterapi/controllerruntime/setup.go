@@ -35,7 +35,7 @@ type Options struct {
 	Owner Owner
 
 	// Driver configures the syncs. Its fields API, Incremental and Options.Owner must not be set. With
-	// Options.Scheduling or Options.Surge, the cache of the manager must contain complete pods and nodes. With
+	// Options.Scheduling or Options.Surge, the cache of the manager must contain all pods and nodes, with all fields. With
 	// Options.CustomizePod, it must contain complete nodes.
 	Driver clusterapi.Config
 
@@ -67,7 +67,7 @@ func SetupWithManager(mgr manager.Manager, options Options) (*clusterapi.Driver,
 			return nil, fmt.Errorf("controllerruntime: Options.Owner: %w", err)
 		}
 	}
-	options.Driver.Incremental = true
+	options.Driver.Incremental, options.Driver.AllPodEvents = true, true
 	api := &API{
 		Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Owner: options.Owner, Recorder: mgr.GetEventRecorder(options.Name),
 		AllPods: planning.Scheduling != nil || planning.Surge != daemonset.SurgeAnyway,

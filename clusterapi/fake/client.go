@@ -97,7 +97,7 @@ func (cl *Client) Observe(ctx context.Context, key types.NamespacedName) (daemon
 			}
 		}
 		if cl.observeAll {
-			objects.OtherPods = cl.pods.in("")
+			objects.OtherPods = append([]*corev1.Pod{}, cl.pods.in("")...) // nil would mean that they were not read
 		}
 		return objects, nil
 	})

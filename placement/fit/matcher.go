@@ -129,6 +129,8 @@ func (m *Matcher) Err() error { return m.placement.Err() }
 // The decision is the strictest one that follows from a finding. Suspend means that the node is
 // eligible, but that the pod does not fit now. Findings are about resources, host ports, the rules
 // of package placement, required and excluded labels, volumes and node conditions, in this order.
+//
+// A taken host port means only Suspend if a pod in own is ready, and all pods that claim the port are pending and not older.
 func (m *Matcher) Evaluate(node *corev1.Node, occupancy *Occupancy, own ...*corev1.Pod) placement.Result {
 	if node == nil {
 		return placement.Result{}
@@ -148,7 +150,7 @@ func (m *Matcher) Evaluate(node *corev1.Node, occupancy *Occupancy, own ...*core
 		m.checkConditions(node),
 	)
 	for _, decision := range []placement.Decision{placement.Exclude, placement.Keep, placement.Suspend} {
-		if slices.ContainsFunc(findings, func(f placement.Finding) bool { return f.Code.Decision() == decision }) {
+		if slices.ContainsFunc(findings, func(f placement.Finding) bool { return m.decisionOf(f.Code, others.pods, own) == decision }) {
 			return placement.Result{Decision: decision, Findings: findings}
 		}
 	}

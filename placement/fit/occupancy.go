@@ -33,6 +33,8 @@ type podUsage struct {
 	requests        []amount
 	ports           []hostPort
 	disks           []disk
+	pending         bool
+	created         metav1.Time // zero for a planned pod
 }
 
 // NewOccupancy returns an Occupancy to which the pods have been added.
@@ -45,8 +47,8 @@ func NewOccupancy(pods ...*corev1.Pod) *Occupancy {
 }
 
 // Add adds pod, or replaces it if the Occupancy already contains it. A pod that has succeeded or
-// failed uses nothing, so Add removes it. A terminating pod still counts. Add does not read
-// spec.nodeName, and ignores a nil pod.
+// failed uses nothing, so Add removes it. A terminating pod still counts. Add does not check
+// the node of the pod, and ignores a nil pod.
 func (o *Occupancy) Add(pod *corev1.Pod) {
 	if pod == nil {
 		return
@@ -63,6 +65,8 @@ func (o *Occupancy) Add(pod *corev1.Pod) {
 		name:      pod.Name,
 		id:        podID(pod),
 		uid:       pod.UID,
+		pending:   isPending(pod),
+		created:   pod.CreationTimestamp,
 		requests:  amountsOf(podRequests(pod)),
 		ports:     hostPorts(&pod.Spec),
 		disks:     disksOf(pod.Spec.Volumes, pod.Namespace, pod.Name),
