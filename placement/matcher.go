@@ -36,6 +36,7 @@ type Options struct {
 	OmitTolerations []string
 	// NoDaemonTolerations makes [Tolerations] add nothing. Set it to evaluate ordinary pods. The taints of
 	// cordoned nodes and of nodes under pressure then prevent a pod, unless its spec tolerates them.
+	// A node that you build yourself needs these taints, because spec.unschedulable alone has no effect.
 	NoDaemonTolerations bool
 }
 

@@ -28,7 +28,7 @@ type T interface {
 //
 //	UPDATE_GOLDEN=1 go test -v ./...
 //
-// The values 0, false, no and off count as not set.
+// The values 0, f, false, n, no and off count as not set.
 // Review the changes before you commit them, because a changed file is changed behaviour.
 //
 // Revision hashes depend on the version of k8s.io/api. A hash in the file also matches if v0.35, v0.36 or v0.37 computes it
@@ -129,7 +129,7 @@ func Compute(t T, s daemonset.Snapshot) daemonset.Plan {
 
 func updating() bool {
 	switch strings.ToLower(strings.TrimSpace(os.Getenv("UPDATE_GOLDEN"))) {
-	case "", "0", "false", "no", "off":
+	case "", "0", "f", "false", "n", "no", "off":
 		return false
 	}
 	return true

@@ -117,6 +117,13 @@ func TestBuilders(t *testing.T) {
 }
 
 func TestInvalidArguments(t *testing.T) {
+	assert.PanicsWithValue(t, "plantest: 0 is not a port; want 1 to 65535", func() { plantest.HostPort(0) })
+	assert.Panics(t, func() { plantest.HostPort(65536) })
+	for _, text := range []string{"-1", "2GB"} {
+		want := `plantest: "` + text + `" is not a quantity of 0 or more, such as 500m or 2Gi`
+		assert.PanicsWithValue(t, want, func() { plantest.DaemonSet("a/b", plantest.Request("memory", text)) })
+		assert.PanicsWithValue(t, want, func() { plantest.Node("a", plantest.Capacity("memory", text)) })
+	}
 	assert.PanicsWithValue(t, `plantest: "agent" is not namespace/name`, func() { plantest.DaemonSet("agent") })
 	assert.PanicsWithValue(t, `plantest: "x" is not a taint; want key=value:Effect or key:Effect`, func() { plantest.Node("a", plantest.Taint("x")) })
 	assert.Panics(t, func() { plantest.Node("a", plantest.Taint("x:Never")) })
@@ -134,7 +141,7 @@ func TestCompute(t *testing.T) {
 }
 
 func TestUpdateOff(t *testing.T) {
-	for _, value := range []string{"", "0", "False", "no", "off"} {
+	for _, value := range []string{"", "0", "f", "False", "n", "no", "off"} {
 		t.Setenv("UPDATE_GOLDEN", value)
 		file, got := filepath.Join(t.TempDir(), "a"), recorder{}
 		plantest.GoldenText(&got, file, "text")

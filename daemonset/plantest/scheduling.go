@@ -1,6 +1,8 @@
 package plantest
 
 import (
+	"fmt"
+
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -13,12 +15,15 @@ func Request(name corev1.ResourceName, quantity string) DaemonSetOption {
 		if r.Requests == nil {
 			r.Requests = corev1.ResourceList{}
 		}
-		r.Requests[name] = resource.MustParse(quantity)
+		r.Requests[name] = parseQuantity(quantity)
 	}
 }
 
 // HostPort adds a TCP host port to the first container.
 func HostPort(port int32) DaemonSetOption {
+	if port < 1 || port > 65535 {
+		panic(fmt.Sprintf("plantest: %d is not a port; want 1 to 65535", port))
+	}
 	return func(ds *appsv1.DaemonSet) {
 		c := &ds.Spec.Template.Spec.Containers[0]
 		c.Ports = append(c.Ports, corev1.ContainerPort{ContainerPort: port, HostPort: port, Protocol: corev1.ProtocolTCP})
@@ -33,7 +38,15 @@ func Affinity(affinity *corev1.Affinity) DaemonSetOption {
 // Capacity sets how much of a resource the node has. All of it is allocatable.
 func Capacity(name corev1.ResourceName, quantity string) NodeOption {
 	return func(node *corev1.Node) {
-		node.Status.Capacity[name] = resource.MustParse(quantity)
-		node.Status.Allocatable[name] = resource.MustParse(quantity)
+		node.Status.Capacity[name] = parseQuantity(quantity)
+		node.Status.Allocatable[name] = parseQuantity(quantity)
 	}
+}
+
+func parseQuantity(text string) resource.Quantity {
+	q, err := resource.ParseQuantity(text)
+	if err != nil || q.Sign() < 0 {
+		panic(fmt.Sprintf("plantest: %q is not a quantity of 0 or more, such as 500m or 2Gi", text))
+	}
+	return q
 }
