@@ -82,7 +82,7 @@ type Reader interface {
 //   - A write that returns an object returns it as stored. TypeMeta and managedFields can differ.
 //   - A write that changes an object gives it a new resource version.
 //   - A patch without a change keeps the resource version.
-//   - The generation grows by one with each change of the template, and with no other write.
+//   - The generation grows by one with each change of the spec, and with no other write.
 //   - A create with a name that is in use returns an AlreadyExists error, and changes nothing.
 //   - A write with an old resource version returns a Conflict error, and changes nothing.
 //   - The data of a revision keeps its bytes in CreateRevision and all reads, including the order of the keys.

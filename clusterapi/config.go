@@ -27,6 +27,7 @@ type Config struct {
 
 	// AllPodEvents promises that the EventMapper gets the events of all pods that Observe returns, including OtherPods.
 	// The pods and nodes in events must be as complete as those of Observe.
+	// If it is false, each sync with Options.Scheduling or Options.Surge calls Observe.
 	AllPodEvents bool
 
 	// DryRun makes Sync plan without applying. Result.Plan shows what it would do.

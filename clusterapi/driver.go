@@ -33,7 +33,7 @@ type Driver struct {
 	sharedLock  *syncLock                  // if not nil, all DaemonSets share it
 	sharedPods  *expectations.Expectations // if not nil, all DaemonSets share them
 	suspensions events.Suspensions
-	warned      bool // whether the log says that other pods are missing
+	warned      bool // whether the Driver has logged that OtherPods is missing
 }
 
 // NewDriver returns a Driver, or an error if cfg is invalid.

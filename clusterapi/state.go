@@ -99,6 +99,7 @@ func (d *Driver) forget(key types.NamespacedName) {
 
 // postponed returns a PostponedError if the API server requested a delay, or if the cache is older than
 // the writes of the Driver. A changed DaemonSet ends the requested delay.
+// It can also reload the planners of other DaemonSets; see reloadIfDifferent.
 func (d *Driver) postponed(s *state, now time.Time) error {
 	wait := s.retryAt.Sub(now)
 	if wait > 0 && wait <= maxRetryAfter && s.planner.DaemonSet().Generation == s.retryGeneration {
@@ -107,8 +108,9 @@ func (d *Driver) postponed(s *state, now time.Time) error {
 	o, stale := s.objects.Unsatisfied(now, s.cached)
 	if !stale {
 		o, stale = s.pods.Unsatisfied(now, func(pod expectations.Object) *metav1.ObjectMeta {
-			d.reloadIfDifferent(pod, s.cached(pod))
-			return s.cached(pod)
+			seen := s.cached(pod)
+			d.reloadIfDifferent(pod, seen)
+			return seen
 		})
 	}
 	if stale {

@@ -163,6 +163,7 @@ func TestFootprintWithLivePods(t *testing.T) {
 		{"overhead", []*corev1.Pod{live("100m", func(p *corev1.Pod) { p.Spec.Overhead = cpu })}, "151m"},
 		{"init container", []*corev1.Pod{live("100m", func(p *corev1.Pod) { p.Spec.InitContainers = newer.Spec.Containers })}, "201m"},
 		{"pod level", []*corev1.Pod{live("0", func(p *corev1.Pod) { p.Spec.Resources = &corev1.ResourceRequirements{Requests: cpu} })}, "51m"},
+		{"failed pod", []*corev1.Pod{live("300m", func(p *corev1.Pod) { p.Status.Phase = corev1.PodFailed })}, "301m"},
 		{"other namespace", []*corev1.Pod{live("2", func(p *corev1.Pod) { p.Namespace = "other" })}, "101m"},
 		{"other UID", []*corev1.Pod{live("2", func(p *corev1.Pod) { p.OwnerReferences[0].UID = "2" })}, "101m"},
 		{"other kind", []*corev1.Pod{live("2", func(p *corev1.Pod) { p.OwnerReferences[0].Kind = "Job" })}, "101m"},

@@ -37,10 +37,11 @@ func (c *cluster) nodesMessage(r *Rollout) string {
 			return text + "Repair them. "
 		}
 		return text + "Repair them. Delete a pod to retry only if its node is ready. "
-	case r.Reserved > 0 && r.Outdated > 0:
-		return "The rollout policy makes some nodes with an available pod use the budget, such as cordoned nodes. "
 	case r.Reason == rollout.BudgetExhausted && len(r.LeftOut) > 0 && !rules.SkipDown && !rules.SkipIneligible:
 		return "These nodes can use up the budget: " + someNames(r.LeftOut) + ". If they are down, repair them or set skipDownNodes. "
+	case r.Reserved > 0 && r.Outdated > 0:
+		return "The rollout policy makes some nodes with an available pod use the budget, such as cordoned nodes. " +
+			"If the update waits for the budget, uncordon a node or raise the budget. "
 	}
 	return ""
 }

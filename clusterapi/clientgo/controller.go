@@ -39,7 +39,7 @@ type Config struct {
 	Factory informers.SharedInformerFactory
 	Resync  time.Duration // of the informers; zero means DefaultResync, negative means never
 
-	// Driver configures the syncs. Its fields API, Incremental and Options.Owner must not be set.
+	// Driver configures the syncs. Its fields API, Incremental and Options.Owner must not be set. AllPodEvents is always true.
 	Driver clusterapi.Config
 	// WrapSyncer returns the Syncer that the work queue calls. If it is nil, the queue calls the Driver.
 	WrapSyncer func(*clusterapi.Driver) clusterapi.Syncer

@@ -126,6 +126,7 @@ const (
 	ruleContext      = "If the context is done, a method returns an error, even if the server does not answer"
 	ruleReadMissing  = "A read of an object that does not exist returns a NotFound error"
 	ruleComplete     = "The DaemonSet and the revisions must be complete except for managedFields"
+	ruleDeleted      = "Once the caches are up to date, Observe returns no deleted objects"
 	ruleLive         = "GetDaemonSet and GetRevision return the stored object, even if the caches are stale"
 	ruleResult       = "A write that returns an object returns it as stored"
 	ruleChange       = "A patch or an update changes only what it requests. A list in a merge patch replaces the stored list"

@@ -50,6 +50,6 @@ func testObserveOtherPods(s *suite) {
 		s.Delete(s.T, pod)
 	}
 
-	s.rule = "Once the caches are up to date, Observe returns no deleted objects"
+	s.rule = ruleDeleted
 	requireNotObserved(s, s.observe().OtherPods, pinned)
 }

@@ -141,7 +141,7 @@ func testObserveRevisions(s *suite) {
 }
 
 func testObserveDeleted(s *suite) {
-	s.rule = "Once the caches are up to date, Observe returns no deleted objects"
+	s.rule = ruleDeleted
 	ds, node := s.daemonSet(), s.node("deleted", corev1.NodeSpec{})
 	pod, revision := create(s, s.pod("deleted", nil)), create(s, s.revision("deleted", nil))
 	s.observe()

@@ -321,7 +321,7 @@ func requireVersions(s *suite, expected, stored metav1.Object) {
 	s.Helper()
 	s.rule = ruleNewVersion
 	require.NotEqual(s, expected.GetResourceVersion(), stored.GetResourceVersion(), "the server did not store the update")
-	s.rule = "The generation grows by one with each change of the template, and with no other write"
+	s.rule = "The generation grows by one with each change of the spec, and with no other write"
 	require.Equal(s, expected.GetGeneration(), stored.GetGeneration())
 	s.rule = "A patch that changes the template also increments the annotation deprecated.daemonset.template.generation"
 	require.Equal(s, expected.GetAnnotations()[appsv1.DeprecatedTemplateGeneration], stored.GetAnnotations()[appsv1.DeprecatedTemplateGeneration])

@@ -34,7 +34,7 @@ type Options struct {
 	// manager must contain. If it is nil, the controller reconciles DaemonSets.
 	Owner Owner
 
-	// Driver configures the syncs. Its fields API, Incremental and Options.Owner must not be set. With
+	// Driver configures the syncs. Its fields API, Incremental and Options.Owner must not be set. AllPodEvents is always true. With
 	// Options.Scheduling or Options.Surge, the cache of the manager must contain all pods and nodes, with all fields. With
 	// Options.CustomizePod, it must contain complete nodes.
 	Driver clusterapi.Config

@@ -32,15 +32,16 @@ type T interface {
 // Review the changes before you commit them, because a changed file is changed behaviour.
 //
 // Revision hashes depend on the version of k8s.io/api. A hash in the file also matches if v0.35, v0.36 or v0.37 computes it
-// for the same template. Golden adds lines with digests, which identify the templates without such a version.
-// A file without these lines cannot detect a change of the template that keeps a fixture's hash and the text of the plan.
+// for the same template. Golden also writes a digest of each template, so that the file matches in later versions too.
+// Without digests, a changed template can pass if the text of the plan stays the same.
+// To add the digests to an older file, delete it and write it again.
 func Golden(t T, file string, plan daemonset.Plan) {
 	t.Helper()
 	describe(plan).check(t, file)
 }
 
 // GoldenText does the same as [Golden] for any text, for example of a simulation.
-// It writes the text without digests.
+// It writes the text without digests, so hashes match only across v0.35 to v0.37 of k8s.io/api.
 //
 // To match a hash of another version, it can need the template. It knows the templates that [DaemonSet], [Pod], [Snapshot],
 // [Load], [Compute] and [Golden] have seen. If you build or change a DaemonSet yourself, pass it to one of them first.

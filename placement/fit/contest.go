@@ -22,7 +22,7 @@ func (m *Matcher) decisionOf(code placement.Code, others []*podUsage, own []*cor
 
 // yieldsTo reports whether pod is ready, and u is pending and not older. Creation times have only whole seconds.
 func (u *podUsage) yieldsTo(pod *corev1.Pod) bool {
-	return u.pending && isServing(pod) && (u.created.IsZero() || !u.created.Before(&pod.CreationTimestamp))
+	return u.pending && isReady(pod) && (u.created.IsZero() || !u.created.Before(&pod.CreationTimestamp))
 }
 
 // isPending reports whether a pod has not started. A pod without a phase counts if it is only planned, or not bound.
@@ -30,8 +30,8 @@ func isPending(pod *corev1.Pod) bool {
 	return pod.Status.Phase == corev1.PodPending || pod.Status.Phase == "" && (pod.Name == "" || pod.Spec.NodeName == "")
 }
 
-// isServing reports whether a pod is ready, and neither terminating nor finished.
-func isServing(pod *corev1.Pod) bool {
+// isReady reports whether a pod is ready, and neither terminating nor finished.
+func isReady(pod *corev1.Pod) bool {
 	if pod == nil || pod.DeletionTimestamp != nil || pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded {
 		return false
 	}

@@ -130,7 +130,8 @@ func (m *Matcher) Err() error { return m.placement.Err() }
 // eligible, but that the pod does not fit now. Findings are about resources, host ports, the rules
 // of package placement, required and excluded labels, volumes and node conditions, in this order.
 //
-// A taken host port means only Suspend if a pod in own is ready, and only newer, pending pods claim the port.
+// A taken host port gives Suspend, not Exclude, if a pod in own is ready. All other pods that claim the port must
+// then be pending and not older.
 func (m *Matcher) Evaluate(node *corev1.Node, occupancy *Occupancy, own ...*corev1.Pod) placement.Result {
 	if node == nil {
 		return placement.Result{}
