@@ -117,8 +117,7 @@ func (d *Driver) nodeChanged(prev, cur *corev1.Node) []types.NamespacedName {
 			s.reload()
 		}
 	}
-	readsAllFields := d.cfg.Options.CustomizePod != nil || d.cfg.Options.Policy != nil || d.cfg.Options.Steer || d.cfg.readsOtherPods()
-	if cur != nil && !readsAllFields && !events.AffectsPlacement(prev, cur) {
+	if cur != nil && !d.cfg.readsWholeNodes() && !events.AffectsPlacement(prev, cur) {
 		return suspended
 	}
 	name := keyOf(prev, cur).Name

@@ -204,9 +204,9 @@ func benchmarkSync(b *testing.B, s daemonset.Snapshot, o daemonset.Options) {
 	require.Len(b, s.Suspended, len(s.Objects.Nodes)-len(s.Objects.Pods))
 	compute := time.Hour
 	for range 3 {
-		start := time.Now()
+		start := b.Elapsed()
 		_, err = daemonset.Compute(s, o)
-		compute = min(compute, time.Since(start))
+		compute = min(compute, b.Elapsed()-start)
 		require.NoError(b, err)
 	}
 	change := func(pods []*corev1.Pod, i int) time.Duration {
@@ -215,12 +215,12 @@ func benchmarkSync(b *testing.B, s daemonset.Snapshot, o daemonset.Options) {
 		if !isAvailable(prev) {
 			cur.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}
 		}
-		start := time.Now()
+		start := b.Elapsed()
 		api.mapper.Pod(prev, cur)
 		if result, err := driver.Sync(b.Context(), agent); err != nil || result.Postponed != nil {
 			b.Fatal(err, result.Postponed)
 		}
-		return time.Since(start)
+		return b.Elapsed() - start
 	}
 	var own, other time.Duration
 	for i := 0; b.Loop(); i++ {

@@ -108,8 +108,10 @@ func TestContestedPodStays(t *testing.T) {
 
 func TestPlannerFollowsOtherPods(t *testing.T) {
 	for _, o := range []daemonset.Options{
-		{Scheduling: &fit.Options{}}, {Scheduling: &fit.Options{}, Surge: daemonset.SurgeOrReplace},
-		{Surge: daemonset.SurgeIfFits}, {Surge: daemonset.SurgeOrReplace},
+		{Scheduling: &fit.Options{}},
+		{Scheduling: &fit.Options{}, Surge: daemonset.SurgeOrReplace},
+		{Surge: daemonset.SurgeIfFits},
+		{Surge: daemonset.SurgeOrReplace},
 	} {
 		s, random, p := twoSlotCluster(4), rand.New(rand.NewPCG(2, 2)), daemonset.NewPlanner(o)
 		for _, pod := range s.Objects.Pods {
@@ -163,9 +165,9 @@ func BenchmarkOtherPodChange(b *testing.B) {
 				}
 				p.Load(s.Objects)
 				check(p.Plan(daemonset.ControllerState{Now: s.Now}))
-				start := time.Now()
+				start := b.Elapsed()
 				check(daemonset.Compute(s, o))
-				full := time.Since(start)
+				full := b.Elapsed() - start
 				for i := 0; b.Loop(); i++ {
 					p.PutPod(rivalPod(0, i%size, 0))
 					check(p.Plan(daemonset.ControllerState{Now: s.Now}))
