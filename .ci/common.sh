@@ -12,7 +12,7 @@ project=github.com/daemonplan/daemonplan
 
 # The folders of the published modules, and of all modules except the tools.
 libraries=(. ./clusterapi/clientgo ./clusterapi/controllerruntime)
-programs=(./examples/dsplan ./examples/controller ./examples/steer)
+programs=(./examples/dsplan ./examples/controller ./examples/steer ./examples/kubectl-dsplan)
 mapfile -t modules < <(find . -name go.mod -not -path './.*' -not -path '*/testdata/*' | sed 's,/go.mod$,,' | sort)
 
 run() {

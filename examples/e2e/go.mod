@@ -60,6 +60,8 @@ require (
 	github.com/coreos/go-systemd/v22 v22.7.0 // indirect
 	github.com/creack/pty v1.1.24 // indirect
 	github.com/cyphar/filepath-securejoin v0.7.0 // indirect
+	github.com/daemonplan/daemonplan/examples/dsplan v0.0.0-20261225025020-acdf829a9d18
+	github.com/daemonplan/daemonplan/examples/kubectl-dsplan v0.0.0-20261225025020-acdf829a9d18
 	github.com/davecgh/go-spew v1.1.2-0.20180830191138-d8f796af33cc // indirect
 	github.com/distribution/reference v0.6.0 // indirect
 	github.com/docker/go-units v0.5.0 // indirect
@@ -266,3 +268,7 @@ replace (
 	k8s.io/sample-controller => k8s.io/sample-controller v0.37.2
 	k8s.io/streaming => k8s.io/streaming v0.37.2
 )
+
+replace github.com/daemonplan/daemonplan/examples/dsplan => ../dsplan
+
+replace github.com/daemonplan/daemonplan/examples/kubectl-dsplan => ../kubectl-dsplan

@@ -4,8 +4,10 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 
 	"github.com/daemonplan/daemonplan/examples/controller/command"
+	"github.com/daemonplan/daemonplan/examples/kubectl-dsplan/plugin"
 	"github.com/daemonplan/daemonplan/examples/steer/program"
 )
 
@@ -24,12 +26,21 @@ const (
 	Steer             = "daemonplan-steer"      // examples/steer
 )
 
+// The names of links to the executable, under which it runs examples/kubectl-dsplan.
+const (
+	Plugin           = "kubectl-dsplan"
+	PluginCompletion = "kubectl_complete-dsplan"
+)
+
 // Dispatch runs the component that Variable selects, and exits with its exit code. If Variable is not set, Dispatch
 // returns. Call it first in main or TestMain, because the component parses the arguments of the process.
 func Dispatch() { DispatchWith(nil) }
 
 // DispatchWith is Dispatch with more components, by name. Each returns its exit code.
 func DispatchWith(more map[string]func() int) {
+	if link := filepath.Base(os.Args[0]); link == Plugin || link == PluginCompletion {
+		os.Exit(plugin.Main())
+	}
 	name, ok := os.LookupEnv(Variable)
 	if !ok {
 		return

@@ -3,6 +3,7 @@ package controlplane
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -19,10 +20,7 @@ func (p *Plane) Kubectl(ctx context.Context, args ...string) (string, error) {
 
 // KubectlWith is Kubectl with a standard input.
 func (p *Plane) KubectlWith(ctx context.Context, input string, args ...string) (string, error) {
-	cmd := exec.CommandContext(ctx, p.executable, append([]string{"--kubeconfig=" + p.kubectl}, args...)...)
-	endWithParent(cmd)
-	// kubectl writes its discovery cache into HOME.
-	cmd.Env = append(os.Environ(), components.Variable+"="+components.Kubectl, "HOME="+p.folder, "KUBERC=off")
+	cmd := p.KubectlCommand(ctx, args...)
 	cmd.Stdin = strings.NewReader(input)
 	var stdout, stderr bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &stdout, &stderr
@@ -30,4 +28,18 @@ func (p *Plane) KubectlWith(ctx context.Context, input string, args ...string) (
 		return stdout.String(), fmt.Errorf("kubectl %s: %w: %s", strings.Join(args, " "), err, stderr.String())
 	}
 	return stdout.String(), nil
+}
+
+// KubectlCommand returns a kubectl command for Admin without starting it. It finds the plugin dsplan.
+func (p *Plane) KubectlCommand(ctx context.Context, args ...string) *exec.Cmd {
+	cmd := exec.CommandContext(ctx, p.executable, args...)
+	endWithParent(cmd)
+	// kubectl writes its discovery cache into HOME, and accepts no flag before the name of a plugin.
+	cmd.Env = append(os.Environ(), components.Variable+"="+components.Kubectl, "HOME="+p.folder, "KUBERC=off",
+		"KUBECONFIG="+p.kubectl, "PATH="+p.folder+string(os.PathListSeparator)+os.Getenv("PATH"))
+	return cmd
+}
+
+func (p *Plane) linkPlugin() error {
+	return errors.Join(os.Symlink(p.executable, p.file(components.Plugin)), os.Symlink(p.executable, p.file(components.PluginCompletion)))
 }

@@ -40,6 +40,9 @@ func (p *Plane) start(ctx context.Context, opts Options) error {
 
 // connect creates the client of Admin and waits for the API server.
 func (p *Plane) connect(ctx context.Context) error {
+	if err := p.linkPlugin(); err != nil {
+		return err
+	}
 	var err error
 	if p.kubectl, err = p.Kubeconfig(Admin(), p.server); err != nil {
 		return err

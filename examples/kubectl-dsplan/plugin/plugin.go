@@ -1,0 +1,85 @@
+// Package plugin implements the commands of kubectl-dsplan.
+package plugin
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"k8s.io/cli-runtime/pkg/genericclioptions"
+	"k8s.io/cli-runtime/pkg/genericiooptions"
+	"k8s.io/client-go/kubernetes"
+	_ "k8s.io/client-go/plugin/pkg/client/auth" // the same credentials as kubectl
+)
+
+// Main runs the command line of the process, and returns the exit status. Under the name kubectl_complete-dsplan, it
+// completes the command line instead.
+func Main() int {
+	args := os.Args[1:]
+	if strings.HasPrefix(filepath.Base(os.Args[0]), "kubectl_complete-") {
+		args = append([]string{cobra.ShellCompRequestCmd}, args...)
+	}
+	return Run(context.Background(), args, genericiooptions.IOStreams{In: os.Stdin, Out: os.Stdout, ErrOut: os.Stderr})
+}
+
+// Run runs a command line without the name of the program, and returns the exit status.
+func Run(ctx context.Context, args []string, streams genericiooptions.IOStreams) int {
+	a := &app{IOStreams: streams, config: genericclioptions.NewConfigFlags(true)}
+	root := a.rootCommand()
+	root.SetArgs(append([]string{}, args...)) // with nil, cobra reads os.Args
+	return a.finish(root.ExecuteContextC(ctx))
+}
+
+// app is one execution of the plugin.
+type app struct {
+	genericiooptions.IOStreams
+	config    *genericclioptions.ConfigFlags
+	client    kubernetes.Interface // set by connect
+	namespace string               // of -n or the context; set by connect
+	started   bool                 // cobra has accepted the command line
+	exit      int                  // the exit status if the command returns no error
+}
+
+func (a *app) rootCommand() *cobra.Command {
+	root := &cobra.Command{
+		Use:               "kubectl-dsplan",
+		Short:             "Show, explain and control the rollouts of DaemonSets",
+		Annotations:       map[string]string{cobra.CommandDisplayNameAnnotation: "kubectl dsplan"},
+		CompletionOptions: cobra.CompletionOptions{DisableDefaultCmd: true}, // the script of kubectl covers plugins
+		SilenceErrors:     true,
+		SilenceUsage:      true,
+	}
+	root.SetIn(a.In)
+	root.SetOut(a.Out)
+	root.SetErr(a.ErrOut)
+	a.config.AddFlags(root.PersistentFlags())
+	a.completeConfig(root)
+	return root
+}
+
+// connected returns the RunE of a command that needs the client and the namespace.
+func (a *app) connected(run func(ctx context.Context, args []string) error) func(*cobra.Command, []string) error {
+	return func(cmd *cobra.Command, args []string) error {
+		a.started = true
+		if err := a.connect(); err != nil {
+			return err
+		}
+		return run(cmd.Context(), args)
+	}
+}
+
+// connect reads the kubeconfig. It sends no request.
+func (a *app) connect() error {
+	config, err := a.config.ToRESTConfig()
+	if err != nil {
+		return err
+	}
+	if a.namespace, _, err = a.config.ToRawKubeConfigLoader().Namespace(); err != nil {
+		return err
+	}
+	config.QPS, config.Burst, config.WarningHandler = 50, 300, a
+	a.client, err = kubernetes.NewForConfig(config)
+	return err
+}
