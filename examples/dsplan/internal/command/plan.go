@@ -7,7 +7,10 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/dump"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
+	"github.com/daemonplan/daemonplan/daemonset/summary"
 )
+
+const summaryOutput = "summary" // a value of the flag -o
 
 // planned is the plan for a DaemonSet, or the error that prevents it.
 type planned struct {
@@ -36,6 +39,7 @@ func (planView) text(p planned) string {
 func (planView) json(p planned) any { return planToJSON(p) }
 
 func runPlan(r *run, args []string) error {
+	r.outputs = append(r.outputs, summaryOutput)
 	if err := r.parse(args); err != nil {
 		return err
 	}
@@ -115,8 +119,20 @@ func (r *run) planEach(daemonSets []dump.DaemonSet, origin string, v view) {
 			r.printJSON(v.json(p))
 		case p.err != nil:
 			r.printText(p.name+origin, "error: "+shorten(p.err)+"\n")
+		case r.output == summaryOutput:
+			r.printSummary(p.name+origin, p.plan)
 		default:
 			r.printText(p.name+origin, v.text(p))
 		}
 	}
+}
+
+// printSummary prints the summary of a plan under its name. The summary is already escaped, and say would destroy its colors.
+func (r *run) printSummary(name string, plan daemonset.Plan) {
+	r.progress.clear()
+	if r.results++; r.results > 1 {
+		say(r.out, "\n")
+	}
+	say(r.out, "# "+name+"\n")
+	fmt.Fprint(r.out, summary.Plan(plan, summary.Options{Color: r.color}))
 }

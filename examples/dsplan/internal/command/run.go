@@ -23,10 +23,11 @@ type run struct {
 	results  int           // DaemonSets with a result or an error
 	exit     int
 	asYAML   bool // printJSON converts its output
+	color    bool // summaries have colors
 }
 
 func newRun(s Streams, now func() time.Time) *run {
-	return &run{flags: newFlags(now), in: s.In, out: bufio.NewWriterSize(s.Out, 1<<16), progress: newProgress(s.Err)}
+	return &run{flags: newFlags(now), in: s.In, out: bufio.NewWriterSize(s.Out, 1<<16), progress: newProgress(s.Err), color: UsesColor(s.Out)}
 }
 
 // parse parses a command line and prepares the run.

@@ -1,0 +1,120 @@
+package summary
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
+	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
+	"github.com/daemonplan/daemonplan/daemonset/status"
+)
+
+// Table returns a heading, and a line with the phase, the progress and the main cause for each report. It cuts no names.
+func Table(reports []status.Report, o Options) string {
+	first := 1
+	if o.Namespaces {
+		first = 0
+	}
+	heading := []cell{{"NAMESPACE", bold}, {"NAME", bold}, {"PHASE", bold}, {"UPDATED", bold}, {"AVAILABLE", bold}, {"CAUSE", bold}}
+	rows := [][]cell{heading[first:]}
+	for _, r := range reports {
+		share := func(nodes int) cell { return cell{text: fmt.Sprintf("%d/%d", nodes, r.Counts.Desired)} }
+		rows = append(rows, []cell{
+			{text: r.DaemonSetRef.Namespace},
+			{text: r.DaemonSetRef.Name},
+			phase(r.Phase),
+			share(r.Counts.Updated),
+			share(r.Counts.Available),
+			{text: cmp.Or(r.MainCause, "-")},
+		}[first:])
+	}
+	p := &page{Options: o}
+	p.table(rows)
+	return p.String()
+}
+
+func phase(p status.Phase) cell {
+	colors := map[status.Phase]color{status.Complete: green, status.Progressing: cyan, status.Stalled: red}
+	return cell{string(p), cmp.Or(colors[p], yellow)}
+}
+
+// Progress returns the name and phase of a DaemonSet, a bar, the stages, the failing nodes and the next step. It leaves
+// out the time of the report, so a watch can skip a result that equals the last one.
+func Progress(r status.Report, o Options) string {
+	p := &page{Options: o}
+	p.line(cell{r.DaemonSetRef.Namespace + "/" + r.DaemonSetRef.Name, bold}, cell{text: gap}, phase(r.Phase),
+		cell{text: " (" + string(r.Activity) + ")"})
+	p.bar(r.Counts)
+	if r.Rollout != nil {
+		p.paragraph(rolloutLabel(r.Rollout), stages(r.Rollout))
+	}
+	p.paragraph(cell{"cause", yellow}, r.MainCause)
+	if r.Counts.Desired == 0 || r.Phase != status.Complete && len(r.Waits) == 0 || r.ObservedGeneration < r.Generation {
+		p.paragraph(cell{text: "state"}, r.Message) // no other line explains these cases
+	}
+	for _, w := range r.Waits {
+		text := string(w.Reason) + " on " + plain.Count(w.Nodes, "node")
+		if !w.Until.IsZero() {
+			text += " until " + plain.Time(w.Until)
+		}
+		p.paragraph(cell{"wait", yellow}, text)
+	}
+	p.problems(r.Problems)
+	p.paragraph(cell{"next", bold}, nextStep(r))
+	return p.String()
+}
+
+// bar rounds down, so that it is full only if all nodes are complete.
+func (p *page) bar(c status.Counts) {
+	const label, length = "nodes", 30
+	full := min(length, length*max(c.Complete, 0)/max(c.Desired, 1))
+	p.line(cell{text: label}, padding(label, labelWidth), cell{text: "["},
+		cell{strings.Repeat("#", full), green}, cell{strings.Repeat("-", length-full), faint},
+		cell{text: fmt.Sprintf("] %d of %d complete, %d updated, %d available", c.Complete, c.Desired, c.Updated, c.Available)})
+}
+
+func stages(r *daemonset.Rollout) string {
+	text := string(r.Phase)
+	if r.Stage > 0 && r.Incomplete > 0 {
+		text += fmt.Sprintf(" in stage %d of %d", r.Stage, r.Stages)
+		if r.Members > 0 {
+			text += fmt.Sprintf(", %d of %s complete", r.Baked, plain.Count(r.Members, "member"))
+		}
+	}
+	return text
+}
+
+// problems writes the nodes of each cause, and the diagnosis of the first one. Pods that start or stop normally are left out.
+func (p *page) problems(all []status.Problem) {
+	faults := slices.DeleteFunc(slices.Clone(all), func(f status.Problem) bool { return f.Next == "" && !f.Overdue })
+	for _, same := range inspect.GroupBy(faults, (*status.Problem).Label) {
+		var gs groups
+		seen := map[string]bool{}
+		for _, f := range same {
+			if f.Node == "" {
+				gs.add(cell{"failing", red}, f.Label(), "pod", f.Pod)
+			} else if !seen[f.Node] {
+				gs.add(cell{"failing", red}, f.Label(), "node", f.Node)
+			}
+			seen[f.Node] = true
+		}
+		p.groups(gs)
+		first := same[0]
+		for _, text := range slices.Concat([]string{first.Text}, strings.Split(first.Evidence, "\n"), []string{first.Next}) {
+			p.paragraph(cell{}, text)
+		}
+	}
+}
+
+func nextStep(r status.Report) string {
+	switch {
+	case r.Rollout != nil:
+		return r.Rollout.Message
+	case r.Phase == status.WaitingForDelete:
+		return "Delete the outdated pods to update them, because the strategy is OnDelete."
+	}
+	return ""
+}
