@@ -22,9 +22,15 @@ func Plan(plan daemonset.Plan, o Options) string {
 		if s.NumberMisscheduled > 0 {
 			text += fmt.Sprintf(", %d misscheduled", s.NumberMisscheduled)
 		}
+		if s.CollisionCount != nil && *s.CollisionCount > 0 {
+			text += ", " + plain.Count(int(*s.CollisionCount), "collision")
+		}
 		p.paragraph(cell{"status", cyan}, text)
 	}
 	p.notes(plan)
+	if !plan.NextChange.IsZero() {
+		p.paragraph(cell{text: "next"}, "plan again at "+plain.Time(plan.NextChange))
+	}
 	p.paragraph(cell{"total", bold}, totals(plan))
 	return p.String()
 }
@@ -142,9 +148,6 @@ func totals(plan daemonset.Plan) string {
 	}
 	if later := plan.Deferred.Creates + plan.Deferred.Deletes; later > 0 {
 		text += fmt.Sprintf(", %d later", later)
-	}
-	if !plan.NextChange.IsZero() {
-		text += "; next plan " + plain.Time(plan.NextChange)
 	}
 	return text
 }

@@ -128,9 +128,6 @@ func TestREADME(t *testing.T) {
 		require.NoError(t, err)
 		for _, rest := range strings.Split(string(readme), "\n    go run ./examples/dsplan ")[1:] {
 			line, rest, _ := strings.Cut(rest, "\n")
-			if strings.HasPrefix(line, "plan ") {
-				continue // the first command of the quick start, without its output
-			}
 			_, rest, _ = strings.Cut(rest, "```\n")
 			want, _, closed := strings.Cut(rest, "```\n")
 			require.True(t, closed, line)
@@ -139,7 +136,7 @@ func TestREADME(t *testing.T) {
 			commands++
 		}
 	}
-	assert.Equal(t, 5, commands)
+	assert.Equal(t, 6, commands)
 }
 
 func TestCommandUsage(t *testing.T) {
