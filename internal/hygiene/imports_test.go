@@ -30,6 +30,7 @@ var imports = map[string][]string{
 	"daemonset/internal/capacity":  {"daemonset", "daemonset/internal/plain", "placement", "placement/fit"},
 	"daemonset/simulate":           {"daemonset", "daemonset/internal/capacity", "daemonset/internal/inspect", "daemonset/internal/plain", "daemonset/steer", "placement", "rollout", "backoff", "expectations", "internal/lifecycle"},
 	"daemonset/steer":              {"daemonset", "daemonset/internal/condition", "rollout", "rollout/policy"},
+	"daemonset/control":            {"daemonset", "daemonset/steer", "daemonset/internal/condition", "daemonset/internal/inspect", "daemonset/internal/plain", "rollout", "rollout/policy", "internal/yamltext"},
 	"daemonset/dump":               {"daemonset/internal/inspect", "daemonset", "daemonset/internal/plain", "rollout/policy", "rollout", "internal/yamltext"},
 	"daemonset/plantest":           {"daemonset", "daemonset/dump", "daemonset/steer", "rollout/policy"},
 	"clusterapi":                   {"daemonset", "daemonset/events", "backoff", "expectations"}, // without placement and rollout, because it makes no decisions

@@ -1,0 +1,50 @@
+package control
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/rollout"
+	"github.com/daemonplan/daemonplan/rollout/policy"
+)
+
+// Approve approves the current attempt as HASH/NUMBER, and replaces earlier approvals. If expected is empty, the first stage must
+// be complete. Otherwise expected must be the current attempt, which can then be approved in advance.
+func Approve(s daemonset.Snapshot, expected string) (Change, error) {
+	plan, err := planOf(s)
+	if err != nil {
+		return Change{}, err
+	}
+	ds, r := s.Objects.DaemonSet, plan.Rollout
+	if err := cmp.Or(checkFollowed(ds), policyError(&plan)); err != nil {
+		return Change{}, err
+	}
+	attempt := fmt.Sprintf("%s/%d", plan.Revision.Hash, plan.Revision.Number)
+	approved := strings.Fields(strings.ReplaceAll(ds.Annotations[policy.ApprovedAnnotation], ",", " "))
+	switch {
+	case !slices.Contains([]string{"", attempt}, expected):
+		return Change{}, fmt.Errorf("the current attempt is %s, not %.80q; nothing was approved", attempt, expected)
+	case r == nil, specOf(ds).Approval == "":
+		return Change{}, errors.New("there is nothing to approve, because the rollout policy lacks approval: manual")
+	case slices.Contains(approved, attempt), slices.Contains(approved, r.Approval):
+		return newChange(ds, "Attempt "+attempt+" is already approved."), nil
+	case r.WayBack, r.Phase == rollout.Complete:
+		return newChange(ds, "Attempt "+attempt+" needs no approval, because it is complete or its revision was stable."), nil
+	case expected == "" && !awaitsApproval(r):
+		return Change{}, fmt.Errorf("attempt %s does not await approval, its phase is %s; to approve it in advance, name the attempt", attempt, r.Phase)
+	}
+	c := newChange(ds, "Attempt "+attempt+" is approved.")
+	c.annotate(policy.ApprovedAnnotation, attempt)
+	c.warnIfStopped(s)
+	return c, nil
+}
+
+// awaitsApproval also counts the members, because the phase of a pause or a closed window hides AwaitingApproval.
+func awaitsApproval(r *daemonset.Rollout) bool {
+	hidden := slices.Contains([]rollout.Reason{rollout.Paused, rollout.OutsideWindow, rollout.PartitionReached}, rollout.Reason(r.Phase))
+	return r.Phase == rollout.AwaitingApproval || hidden && r.Members > 0 && r.Baked == r.Members && r.Failed == 0
+}

@@ -1,0 +1,75 @@
+// Package control decides how to change a DaemonSet when a user steers, approves, pauses or aborts its rollout. Each decision is
+// a pure function of a snapshot. It returns a [Change], or an error that tells the user why the request cannot work.
+//
+// The rollout policy is that of policy.Annotation. Keep the managed fields of the DaemonSet, because they show its controller.
+package control
+
+import (
+	"encoding/json"
+	"errors"
+	"maps"
+
+	appsv1 "k8s.io/api/apps/v1"
+)
+
+// Change is one request to the API server. Its texts can contain text from the cluster, so escape them for a terminal.
+type Change struct {
+	Message  string   // what the request does, or why none is needed
+	Warnings []string // consequences that the user may not expect
+
+	basis       *appsv1.DaemonSet
+	annotations object // a nil value removes the annotation
+	spec        object
+}
+
+type object = map[string]any
+
+// Empty reports whether the DaemonSet is already as the user wants it.
+func (c Change) Empty() bool { return len(c.annotations)+len(c.spec) == 0 }
+
+// Patch returns a strategic merge patch, with the UID and the resource version of the DaemonSet as preconditions.
+//
+// Pass the DaemonSet of the snapshot. After a conflict, read it again and pass that, because a running rollout often writes the
+// status. Patch returns an error if the spec or an annotation has changed since the snapshot.
+func (c Change) Patch(ds *appsv1.DaemonSet) ([]byte, error) {
+	if ds == nil || c.basis == nil || ds.UID == "" || ds.ResourceVersion == "" {
+		return nil, errors.New("a patch needs a decision, and a DaemonSet with a UID and a resource version")
+	}
+	if ds.UID != c.basis.UID || ds.Generation != c.basis.Generation || !maps.Equal(ds.Annotations, c.basis.Annotations) {
+		return nil, errors.New("the DaemonSet was changed meanwhile, so nothing was written; check its status, and try again")
+	}
+	metadata := object{"uid": ds.UID, "resourceVersion": ds.ResourceVersion}
+	patch := object{"metadata": metadata}
+	if len(c.annotations) > 0 {
+		metadata["annotations"] = c.annotations
+	}
+	if len(c.spec) > 0 {
+		patch["spec"] = c.spec
+	}
+	return json.Marshal(patch)
+}
+
+func newChange(ds *appsv1.DaemonSet, message string) Change {
+	return Change{Message: message, basis: ds.DeepCopy(), annotations: object{}, spec: object{}}
+}
+
+func (c *Change) warn(text string) { c.Warnings = append(c.Warnings, text) }
+
+func (c *Change) annotate(key, value string) {
+	if old, ok := c.basis.Annotations[key]; !ok || old != value {
+		c.annotations[key] = value
+	}
+}
+
+func (c *Change) remove(key string) {
+	if _, ok := c.basis.Annotations[key]; ok {
+		c.annotations[key] = nil
+	}
+}
+
+// setStrategy keeps the field rollingUpdate, so that maxUnavailable applies to steering and maxSurge returns afterwards.
+func (c *Change) setStrategy(strategy appsv1.DaemonSetUpdateStrategyType) {
+	if c.basis.Spec.UpdateStrategy.Type != strategy {
+		c.spec["updateStrategy"] = object{"type": strategy}
+	}
+}

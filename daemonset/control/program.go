@@ -1,0 +1,116 @@
+package control
+
+import (
+	"errors"
+	"fmt"
+
+	appsv1 "k8s.io/api/apps/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/internal/condition"
+	"github.com/daemonplan/daemonplan/daemonset/steer"
+	"github.com/daemonplan/daemonplan/rollout"
+	"github.com/daemonplan/daemonplan/rollout/policy"
+)
+
+// Unattended returns a warning if the status shows no response of a program to the rollout policy. Otherwise it is empty.
+// It cannot detect a program that has stopped in the middle of an update.
+func Unattended(ds *appsv1.DaemonSet) string {
+	if !steer.IsRequested(ds) {
+		return ""
+	}
+	stale := condition.IsTrue(ds, daemonset.RolledOut) && condition.Of(ds, daemonset.RolledOut).Reason != fmt.Sprint("Generation", ds.Generation)
+	if steer.IsSteered(ds) && !stale && condition.Of(ds, steer.Stalled).Reason != string(steer.NotOnDelete) {
+		return ""
+	}
+	return "No program has responded yet. Check that daemonplan-steer runs, because nothing else replaces outdated pods."
+}
+
+// controllerReadsPolicy reports whether the DaemonSet controller itself follows policies and pauses. The last writer of the status
+// takes precedence over the conditions, because these can be left from another controller.
+func controllerReadsPolicy(ds *appsv1.DaemonSet) bool {
+	var last metav1.ManagedFieldsEntry
+	for _, entry := range ds.ManagedFields {
+		if entry.Subresource == "status" && !entry.Time.Before(last.Time) {
+			last = entry
+		}
+	}
+	switch {
+	case ds.Spec.UpdateStrategy.Type == appsv1.OnDeleteDaemonSetStrategyType, last.Manager == "kube-controller-manager":
+		return false
+	case last.Manager == "daemonplan-controller":
+		return true
+	}
+	reports := condition.IsTrue(ds, daemonset.Reconciling) || condition.IsTrue(ds, daemonset.Stalled) || condition.IsTrue(ds, daemonset.RolledOut)
+	return reports && !steer.IsSteered(ds)
+}
+
+// checkFollowed returns an error if a pause or an approval would have no effect.
+func checkFollowed(ds *appsv1.DaemonSet) error {
+	if steer.IsRequested(ds) || controllerReadsPolicy(ds) {
+		return nil
+	}
+	return errors.New("no program follows a rollout policy for this DaemonSet, and kube-controller-manager ignores pauses and approvals; steer it first")
+}
+
+// planOf returns the plan of the program that updates the DaemonSet.
+func planOf(s daemonset.Snapshot) (daemonset.Plan, error) {
+	read := policy.FromAnnotation(policy.Annotation)
+	o := daemonset.Options{Policy: read}
+	if steer.IsRequested(s.Objects.DaemonSet) {
+		o = steer.OptionsFor(s.Objects.DaemonSet, o).PlanOptions()
+	}
+	plan, err := daemonset.Compute(s, o)
+	if plan.Reason == daemonset.UnknownTemplateFields { // a plan that creates no pods does not need these fields
+		plan, err = daemonset.Compute(s, daemonset.Options{Steer: true, Policy: func(ds *appsv1.DaemonSet) (rollout.Policy, error) {
+			p, err := read(ds)
+			p.Rules.KeepStable = false
+			return p, err
+		}})
+	}
+	if err == nil && plan.Reason != "" {
+		err = fmt.Errorf("the DaemonSet cannot update now; the reason is %s", plan.Reason)
+	}
+	return plan, err
+}
+
+// policyError returns why the policy of the plan is invalid, or nil.
+func policyError(plan *daemonset.Plan) error {
+	for _, w := range plan.Warnings {
+		if w.Reason == daemonset.InvalidPolicy {
+			return errors.New("the rollout policy is invalid: " + w.Detail)
+		}
+	}
+	return nil
+}
+
+// warnIfStopped names what keeps pods from updating after the change, whatever the template.
+func (c *Change) warnIfStopped(s daemonset.Snapshot) {
+	if text := Unattended(c.basis); text != "" {
+		c.warn(text)
+	}
+	if stalled := condition.Of(c.basis, steer.Stalled); stalled.Reason == string(steer.OtherProgram) {
+		c.warn(stalled.Message)
+	}
+	if plan, err := planOf(c.annotated(s)); err == nil && plan.Rollout != nil {
+		if phase := steer.Phase(plan.Rollout.Phase); phase == steer.InvalidPolicy || phase == steer.UnreadableRecord || phase == steer.OutsideWindow || phase == steer.Paused {
+			c.warn(plan.Rollout.Message)
+		}
+	}
+}
+
+// annotated returns the snapshot with a copy of the DaemonSet that has the changed annotations.
+func (c *Change) annotated(s daemonset.Snapshot) daemonset.Snapshot {
+	ds := c.basis.DeepCopy()
+	for _, key := range [...]string{policy.Annotation, policy.PausedAnnotation, policy.ApprovedAnnotation} {
+		value, changed := c.annotations[key]
+		if text, ok := value.(string); ok {
+			metav1.SetMetaDataAnnotation(&ds.ObjectMeta, key, text)
+		} else if changed {
+			delete(ds.Annotations, key)
+		}
+	}
+	s.Objects.DaemonSet = ds
+	return s
+}

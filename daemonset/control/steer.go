@@ -1,0 +1,113 @@
+package control
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"slices"
+
+	appsv1 "k8s.io/api/apps/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
+	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
+	"github.com/daemonplan/daemonplan/daemonset/steer"
+	"github.com/daemonplan/daemonplan/internal/yamltext"
+	"github.com/daemonplan/daemonplan/rollout"
+	"github.com/daemonplan/daemonplan/rollout/policy"
+)
+
+// Steer sets a rollout policy, given in YAML or JSON, and the update strategy OnDelete. If the DaemonSet controller itself follows
+// policies, the strategy stays. Callers check [Unattended] some seconds after the write.
+func Steer(s daemonset.Snapshot, text []byte) (Change, error) {
+	if _, err := planOf(s); err != nil {
+		return Change{}, err
+	}
+	if len(bytes.TrimSpace(text)) == 0 { // a failed command in a pipe must not remove the canary
+		return Change{}, errors.New("the rollout policy is empty; write {} for a policy without rules")
+	}
+	ds := s.Objects.DaemonSet
+	c := newChange(ds, "The rollout policy is set. The DaemonSet controller follows it, so the update strategy stays.")
+	c.annotate(policy.Annotation, string(yamltext.Normalize(text)))
+	after := c.annotated(s)
+	if !controllerReadsPolicy(ds) {
+		c.useOnDelete()
+		after.Objects.DaemonSet.Spec.UpdateStrategy.Type = appsv1.OnDeleteDaemonSetStrategyType
+	}
+	plan, err := planOf(after)
+	if err == nil {
+		err = policyError(&plan)
+	}
+	if err != nil {
+		return Change{}, err
+	}
+	c.warnAboutPolicy(specOf(after.Objects.DaemonSet), &plan)
+	return c, nil
+}
+
+func (c *Change) warnAboutPolicy(spec policy.Spec, plan *daemonset.Plan) {
+	if len(c.spec) > 0 && outdatedNodes(plan) > 0 {
+		c.warn("An update is running. kube-controller-manager can finish one more batch, and the policy applies to the rest.")
+	}
+	if specOf(c.basis).Paused && !spec.Paused {
+		c.warn("The previous policy paused updates, and this one does not.")
+	}
+	if r := plan.Rollout; r != nil && (r.Stalled || steer.Phase(r.Phase) == steer.Paused) {
+		c.warn(r.Message)
+	}
+	if f := spec.MaxFailed; f != nil && f.Rollback && !controllerReadsPolicy(c.basis) {
+		c.warn("maxFailed.rollback has no effect with steering. Abort a failed update yourself.")
+	}
+}
+
+func (c *Change) useOnDelete() {
+	c.setStrategy(appsv1.OnDeleteDaemonSetStrategyType)
+	limit := "1" // steering also takes this instead of zero
+	if given := c.basis.Spec.UpdateStrategy.RollingUpdate; given != nil {
+		if n, _ := rollout.Scale(given.MaxUnavailable, 0, 100); n > 0 {
+			limit = given.MaxUnavailable.String()
+		}
+		if n, _ := rollout.Scale(given.MaxSurge, 0, 100); n > 0 {
+			c.warn("maxSurge has no effect with steering. The old pod of a node is deleted before the new pod starts.")
+		}
+	}
+	c.Message = fmt.Sprintf("The rollout policy is set, with the update strategy OnDelete and a maxUnavailable of %s.", limit)
+}
+
+// HandBack removes the rollout policy, the pause and the approvals, and sets the update strategy RollingUpdate.
+func HandBack(s daemonset.Snapshot) (Change, error) {
+	plan, err := planOf(s)
+	if err != nil {
+		return Change{}, err
+	}
+	ds := s.Objects.DaemonSet
+	if !metav1.HasAnnotation(ds.ObjectMeta, policy.Annotation) {
+		return newChange(ds, fmt.Sprintf("There is no rollout policy. The update strategy stays %s.", ds.Spec.UpdateStrategy.Type)), nil
+	}
+	c := newChange(ds, "The rollout policy is removed, and the update strategy is RollingUpdate.")
+	c.setStrategy(appsv1.RollingUpdateDaemonSetStrategyType)
+	c.remove(policy.Annotation)
+	c.remove(policy.PausedAnnotation)
+	c.remove(policy.ApprovedAnnotation)
+	if n := outdatedNodes(&plan); n > 0 {
+		c.warn(fmt.Sprintf("This releases the update to revision %s on %s, without stages, approval or pause.", plan.Revision.Hash, plain.Count(n, "node")))
+	}
+	return c, nil
+}
+
+func outdatedNodes(plan *daemonset.Plan) int {
+	count := 0
+	for i := range plan.Nodes {
+		if slices.ContainsFunc(plan.Nodes[i].Pods, inspect.IsOutdated) {
+			count++
+		}
+	}
+	return count
+}
+
+// specOf returns the policy of the DaemonSet; zero if it is invalid, which plans report.
+func specOf(ds *appsv1.DaemonSet) policy.Spec {
+	spec, _ := policy.Parse([]byte(ds.Annotations[policy.Annotation]))
+	return spec
+}
