@@ -38,6 +38,7 @@ type app struct {
 	config    *genericclioptions.ConfigFlags
 	client    kubernetes.Interface // set by connect
 	namespace string               // of -n or the context; set by connect
+	noted     []string             // see noteOnce
 	started   bool                 // cobra has accepted the command line
 	exit      int                  // the exit status if the command returns no error
 }
@@ -51,6 +52,8 @@ func (a *app) rootCommand() *cobra.Command {
 		SilenceErrors:     true,
 		SilenceUsage:      true,
 	}
+	root.AddCommand(a.statusCommand(), a.planCommand(), a.explainCommand(), a.diffCommand(), a.simulateCommand(), a.dumpCommand())
+	root.SetHelpCommand(a.helpCommand())
 	root.SetIn(a.In)
 	root.SetOut(a.Out)
 	root.SetErr(a.ErrOut)

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -15,6 +16,10 @@ const maxHeartbeatAge = time.Hour
 
 // check warns if a snapshot is incomplete or from another time than the plans. The name is for messages.
 func (r *run) check(s *dump.Cluster, name string) {
+	if r.isLive(name) {
+		r.checkLive(s)
+		return
+	}
 	notes, err := s.Check(r.selected(s)...)
 	if err == nil && s.Err() == nil && len(s.Nodes()) == 0 {
 		notes = append(notes, "has no Nodes, so the DaemonSets need no pods")
@@ -47,7 +52,7 @@ func isIncomplete(s *dump.Cluster, selected []dump.DaemonSet) bool {
 
 // manifests returns the DaemonSets of the flag -with, and prints the notes about them.
 func (r *run) manifests(live, with *dump.Cluster, name string) []dump.DaemonSet {
-	namespace := r.namespace
+	namespace := cmp.Or(r.namespace, r.source.Namespace)
 	if selected, _, ok := strings.Cut(r.daemonSet, "/"); ok {
 		namespace = selected
 	}

@@ -53,6 +53,11 @@ func Run(args []string, s Streams, now func() time.Time) int {
 	case err != nil:
 		return r.misused("dsplan "+name+" -h", err)
 	}
+	return r.finish()
+}
+
+// finish writes the rest of the output, and returns the exit status.
+func (r *run) finish() int {
 	if err := r.out.Flush(); err != nil {
 		r.report(err)
 	}

@@ -26,7 +26,7 @@ func runDiff(r *run, args []string) error {
 	if err := requireSingle(append(r.files, with)...); err != nil {
 		return err
 	}
-	before, after := r.read(r.files...), r.read(with)
+	before, after := r.readBoth(with)
 	if before != nil && after != nil {
 		r.compareAll(before, after, displayName(with), maxNames)
 	}
@@ -45,7 +45,7 @@ func (r *run) compareAll(before, after *dump.Cluster, with string, maxNames int)
 	comparisons = slices.DeleteFunc(comparisons, func(c comparison) bool { return !r.selects(c.name) })
 	switch {
 	case len(comparisons) == 0 && r.daemonSet != "":
-		r.report(fmt.Errorf("neither the dump nor %s has a DaemonSet %s to compare", with, r.daemonSet))
+		r.report(fmt.Errorf("neither %s nor %s has a DaemonSet %s to compare", r.origin(), with, r.daemonSet))
 	case len(comparisons) == 0 && r.namespace != "":
 		r.report(fmt.Errorf("%s: has no DaemonSets in the namespace %s", with, r.namespace))
 	case len(comparisons) == 0:

@@ -85,7 +85,7 @@ func (v *explainView) explain(p planned) []explain.NodeExplanation {
 			nodes = append(nodes, all[i])
 		} else if !slices.Contains(v.missing, name) {
 			v.missing = append(v.missing, name)
-			v.report(fmt.Errorf("the dump has no node %s; -node FILE explains a node that does not exist yet", name))
+			v.report(fmt.Errorf("%s has no node %s; -node FILE explains a node that does not exist yet", v.origin(), name))
 		}
 	}
 	for _, added := range v.added {

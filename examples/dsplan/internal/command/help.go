@@ -23,7 +23,7 @@ func runHelp(r *run, args []string) error {
 	}
 	text := commandHelp(topic)
 	if text == "" {
-		text = wordHelp(topic)
+		text = WordHelp(topic)
 	}
 	if text == "" {
 		return fmt.Errorf("no help for %q", topic)
@@ -41,8 +41,8 @@ func commandHelp(name string) string {
 	return text
 }
 
-// wordHelp returns a line for each meaning of a word that dsplan prints.
-func wordHelp(word string) string {
+// WordHelp returns a line for each meaning of a word that dsplan prints.
+func WordHelp(word string) string {
 	var text strings.Builder
 	if m, ok := explain.OfReason(daemonset.Reason(word)); ok {
 		text.WriteString(word + ": " + m.Means + " " + m.Next + "\n")

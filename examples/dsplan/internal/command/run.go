@@ -17,6 +17,7 @@ import (
 // run is one execution of dsplan.
 type run struct {
 	*flags
+	source   Source // zero for a dump
 	in       io.Reader
 	out      *bufio.Writer // keeps the first error until Flush
 	progress *progress     // also the standard error
@@ -89,6 +90,9 @@ func (r *run) show(activity string) {
 // read reads files into one snapshot. It reports every file that cannot be read, and then returns nil. With
 // "-now dump", the snapshot of -f sets the planning time.
 func (r *run) read(files ...string) *dump.Cluster {
+	if slices.ContainsFunc(files, r.isLive) {
+		return r.readLive(nil)
+	}
 	snapshot, complete := &dump.Cluster{}, true
 	for _, file := range files {
 		if err := r.readInto(snapshot, file); err != nil {

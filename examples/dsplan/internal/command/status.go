@@ -52,14 +52,20 @@ func (v *statusView) text(p planned) string {
 
 func (v *statusView) assess(p planned) status.Report {
 	report := status.FromPlan(p.snapshot, p.plan, v.options)
-	switch report.Phase {
+	v.exit = max(v.exit, ExitStatus(report.Phase))
+	return report
+}
+
+// ExitStatus returns the exit status of the command status for a phase.
+func ExitStatus(phase status.Phase) int {
+	switch phase {
 	case status.Progressing, status.Waiting:
-		v.exit = max(v.exit, exitUnfinished)
+		return exitUnfinished
 	case status.Stalled:
-		v.exit = max(v.exit, exitStalled)
+		return exitStalled
 	case status.Complete, status.WaitingForDelete, status.Terminating:
 	}
-	return report
+	return exitOK
 }
 
 // statusJSON is the JSON output of the command status for a DaemonSet.

@@ -1,0 +1,124 @@
+package command
+
+import (
+	"flag"
+	"fmt"
+	"io"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/dump"
+	"github.com/daemonplan/daemonplan/daemonset/status"
+	"github.com/daemonplan/daemonplan/daemonset/steer"
+)
+
+// liveName stands for a Source in the list of files, and so in messages.
+const liveName = "the cluster"
+
+// Source provides the objects of a live cluster.
+type Source struct {
+	// Namespace is for manifests that have none.
+	Namespace string
+	// Read reads the objects. The command diff passes the namespaces of its manifests.
+	Read func(namespaces []string) (*dump.Cluster, error)
+}
+
+// RunLive runs a command on a Source, and returns the exit status. An error means wrong usage.
+func RunLive(name string, args []string, s Streams, source Source) (int, error) {
+	command, ok := commands()[name]
+	if !ok {
+		return exitUsage, fmt.Errorf("unknown command %q", name)
+	}
+	r := newRun(s, time.Now)
+	r.source, r.files = source, []string{liveName}
+	if err := command(r, args); err != nil {
+		return exitUsage, err
+	}
+	return r.finish(), nil
+}
+
+func (r *run) isLive(name string) bool { return r.source.Read != nil && name == liveName }
+
+// origin names the input in a sentence.
+func (r *run) origin() string {
+	if r.source.Read != nil {
+		return liveName
+	}
+	return "the dump"
+}
+
+// readLive is read for the Source.
+func (r *run) readLive(namespaces []string) *dump.Cluster {
+	snapshot, err := r.source.Read(namespaces)
+	if err != nil {
+		r.report(err)
+		return nil
+	}
+	r.now = time.Now()
+	r.printNotes(snapshot)
+	return snapshot
+}
+
+// readBoth reads both sides of a comparison. From a Source, it reads only the namespaces that the file needs.
+func (r *run) readBoth(with string) (before, after *dump.Cluster) {
+	if r.source.Read == nil {
+		return r.read(r.files...), r.read(with)
+	}
+	if after = r.read(with); after == nil {
+		return nil, nil
+	}
+	manifests, _ := after.Manifests(&dump.Cluster{}, r.source.Namespace)
+	manifests = slices.DeleteFunc(manifests, func(m dump.DaemonSet) bool { return !r.selects(nameOf(m)) })
+	return r.readLive(slices.Compact(slices.Sorted(slices.Values(each(manifests, func(m dump.DaemonSet) string { return m.Namespace }))))), after
+}
+
+// checkLive is check for the Source. Its lists are complete, so a stored status that counts more is only out of date.
+func (r *run) checkLive(s *dump.Cluster) {
+	notes, _ := s.Check(r.selected(s)...)
+	for _, note := range notes {
+		if !strings.Contains(note, "Create the dump") {
+			r.warn(oneLine(liveName + ": " + note))
+		}
+	}
+}
+
+// Flag describes a flag of a command.
+type Flag struct {
+	Name  string
+	Value string // such as FILE; empty if the flag needs no value
+	Usage string
+}
+
+// LiveFlags returns the flags of a command with their help, except those that select the input, the time and the format.
+func LiveFlags(name string) []Flag {
+	command, ok := commands()[name]
+	if !ok {
+		return nil
+	}
+	r := newRun(Streams{Out: io.Discard, Err: io.Discard}, time.Now)
+	_ = command(r, []string{"-h"}) // defines the flags
+	help := map[string]Flag{}
+	for _, m := range regexp.MustCompile(`\n\t-(\S+) ([A-Z=-]*) +(.*(?:\n\t .*)*)`).FindAllStringSubmatch(commandHelp(name), -1) {
+		help[m[1]] = Flag{Name: m[1], Value: m[2], Usage: strings.Join(strings.Fields(m[3]), " ")}
+	}
+	var flags []Flag
+	r.VisitAll(func(f *flag.Flag) {
+		if !slices.Contains([]string{"f", "R", "n", "A", "ds", "now", "o"}, f.Name) {
+			flags = append(flags, help[f.Name])
+		}
+	})
+	return flags
+}
+
+// Report returns what the command status finds.
+func Report(s daemonset.Snapshot, deadline time.Duration) (status.Report, error) {
+	options := newFlags(time.Now).options()
+	plan, err := steer.Preview(s, options)
+	if err != nil {
+		return status.Report{}, err
+	}
+	return status.FromPlan(s, plan, status.Options{Deadline: deadline, Plan: options}), nil
+}

@@ -1,0 +1,196 @@
+package plugin
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/dump"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/kubernetes/scheme"
+)
+
+const (
+	pageSize = 500
+	maxReads = 3 // if page tokens expire
+)
+
+// podScope says which pods a command needs.
+type podScope int
+
+const (
+	selectedPods  podScope = iota // those that the DaemonSets select
+	namespacePods                 // also those that a DaemonSet must release
+	allPods                       // also those that take room on the nodes
+)
+
+// query says which objects a command needs.
+type query struct {
+	namespaces []string // an empty name means all
+	name       string   // of the DaemonSet; empty for all
+	manifests  bool     // the DaemonSets need not exist
+	pods       podScope
+	events     bool
+	keepPages  bool
+}
+
+// listing contains the answer to a query. It reads JSON, because the Go types would lose the fields of newer servers.
+type listing struct {
+	query
+	app     *app
+	cluster dump.Cluster
+	pages   [][]byte // only with keepPages
+}
+
+// read answers a query. If a page token expires, it starts again, because the earlier pages can contain deleted objects.
+func (a *app) read(ctx context.Context, q query) (*listing, error) {
+	for attempt := 1; ; attempt++ {
+		l := &listing{query: q, app: a}
+		if err := l.readAll(ctx); !apierrors.IsResourceExpired(err) || attempt == maxReads {
+			return l, err
+		}
+	}
+}
+
+// readSnapshot reads a DaemonSet with the objects that its status needs.
+func (a *app) readSnapshot(ctx context.Context, name string) (daemonset.Snapshot, error) {
+	l, err := a.read(ctx, query{namespaces: []string{a.namespace}, name: name, events: true})
+	if err != nil {
+		return daemonset.Snapshot{}, err
+	}
+	ds := l.cluster.DaemonSets()[0]
+	return daemonset.Snapshot{Objects: ds.Objects, Now: time.Now()}, ds.Err
+}
+
+func (l *listing) readAll(ctx context.Context) error {
+	for _, step := range []func(context.Context) error{l.readDaemonSets, l.readPods, l.readEvents} {
+		if err := step(ctx); err != nil {
+			return err
+		}
+	}
+	if err := l.list(ctx, "controllerrevisions", metav1.ListOptions{}, l.namespaces...); err != nil {
+		return err
+	}
+	return l.list(ctx, "nodes", metav1.ListOptions{}, metav1.NamespaceAll)
+}
+
+// readDaemonSets also limits the further lists to the namespaces that have DaemonSets.
+func (l *listing) readDaemonSets(ctx context.Context) error {
+	var options metav1.ListOptions
+	if l.name != "" {
+		options.FieldSelector = "metadata.name=" + l.name
+	}
+	if err := l.list(ctx, "daemonsets", options, l.namespaces...); err != nil || l.manifests {
+		return err
+	}
+	var namespaces []string
+	for _, ds := range l.cluster.DaemonSets() {
+		namespaces = append(namespaces, ds.Namespace)
+	}
+	switch {
+	case len(namespaces) > 0:
+		l.namespaces = slices.Compact(namespaces)
+		return nil
+	case l.name != "":
+		return l.app.notFound(l.name)
+	case l.namespaces[0] == metav1.NamespaceAll:
+		return errors.New("the cluster has no DaemonSets")
+	}
+	return fmt.Errorf("the namespace %s has no DaemonSets; -A selects all namespaces", l.namespaces[0])
+}
+
+func (l *listing) readPods(ctx context.Context) error {
+	switch l.pods {
+	case selectedPods:
+		return l.readSelectedPods(ctx)
+	case allPods:
+		if err := l.list(ctx, "pods", metav1.ListOptions{}, metav1.NamespaceAll); !apierrors.IsForbidden(err) {
+			return err
+		}
+		l.app.noteOnce("no permission to list the pods of all namespaces, so nodes can have less room than it seems")
+	case namespacePods:
+	}
+	return l.list(ctx, "pods", metav1.ListOptions{}, l.namespaces...)
+}
+
+func (l *listing) readSelectedPods(ctx context.Context) error {
+	for _, ds := range l.cluster.DaemonSets() {
+		if ds.Err != nil {
+			continue
+		}
+		var options metav1.ListOptions
+		if selector, err := metav1.LabelSelectorAsSelector(ds.Objects.DaemonSet.Spec.Selector); err == nil { // the plan reports errors
+			options.LabelSelector = selector.String()
+		}
+		if err := l.list(ctx, "pods", options, ds.Namespace); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (l *listing) readEvents(ctx context.Context) error {
+	if !l.events {
+		return nil
+	}
+	for _, namespace := range l.namespaces {
+		for _, kind := range []string{"DaemonSet", "Pod"} {
+			err := l.list(ctx, "events", metav1.ListOptions{FieldSelector: "involvedObject.kind=" + kind}, namespace)
+			if apierrors.IsForbidden(err) {
+				l.app.noteOnce("no permission to list events, so causes such as a refused pod, a volume or a probe can be missing")
+			} else if err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// list adds all pages of a resource in each namespace.
+func (l *listing) list(ctx context.Context, resource string, options metav1.ListOptions, namespaces ...string) error {
+	client := l.app.client.CoreV1().RESTClient()
+	if resource == "daemonsets" || resource == "controllerrevisions" {
+		client = l.app.client.AppsV1().RESTClient()
+	}
+	options.Limit = pageSize
+	for _, namespace := range namespaces {
+		for more := true; more; more = options.Continue != "" {
+			result := client.Get().Namespace(namespace).Resource(resource).VersionedParams(&options, scheme.ParameterCodec).
+				SetHeader("Accept", "application/json").Do(ctx)
+			page, err := result.Raw()
+			if err != nil {
+				return result.Error() // with the message of the server
+			}
+			if options.Continue, err = l.add(resource, page); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// add adds a page, and returns the token of the next one.
+func (l *listing) add(resource string, page []byte) (string, error) {
+	var list struct{ Metadata *metav1.ListMeta }
+	if err := json.Unmarshal(page, &list); err != nil || list.Metadata == nil {
+		return "", fmt.Errorf("the answer of the server is not a list of %s; check its address", resource)
+	}
+	if l.keepPages {
+		l.pages = append(l.pages, page)
+	}
+	return list.Metadata.Continue, l.cluster.Read(resource+".json", bytes.NewReader(page))
+}
+
+// noteOnce prints a message unless it has done so before.
+func (a *app) noteOnce(message string) {
+	if !slices.Contains(a.noted, message) {
+		a.noted = append(a.noted, message)
+		a.warnf("%s", message)
+	}
+}
