@@ -43,7 +43,7 @@ func accountScenarios() []policyScenario {
 			apply("v1")
 			s.waitForStatus(complete(3))
 			s.waitForPhase(steer.Complete)
-			s.runPage("paused=true")
+			s.mustShell("kubectl dsplan pause agent")
 			apply("v2")
 			s.waitForPhase(steer.Paused)
 			apply("v2")
@@ -67,13 +67,13 @@ func waitWithoutProgram(s policyFixture) {
 		s.waitForStatus(status{desired: 4, current: 4, ready: 4, available: 4})
 	}
 	s.assertConditions("Reconciling=False Stalled=False RolledOut=True")
-	wait := pageCommand(s.t, "kubectl wait")
+	wait := documentedWait(s.t)
 	_, err := s.shell(wait + " --timeout=0") // checks once, so that a slow machine cannot be the cause of the error
 	require.ErrorContains(s.t, err, "condition not met")
 	assert.Equal(s.t, "v1:4", s.versions())
 
 	require.NoError(s.t, program.Start())
-	s.runPage("kubectl wait")
+	s.mustShell(wait)
 	assert.Equal(s.t, "v2:4", s.versions())
 }
 

@@ -13,55 +13,110 @@ import (
 	"github.com/daemonplan/daemonplan/rollout/policy"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
-
-	"github.com/daemonplan/daemonplan/examples/e2e/components"
-	"github.com/daemonplan/daemonplan/examples/e2e/controlplane"
 )
 
-// TestSteerPage runs the kubectl commands of the README of examples/steer.
+// TestSteerPage runs the kubectl commands of the README of examples/steer, with both programs.
 func TestSteerPage(t *testing.T) {
 	plane := sharedPlane(t)
-	controllers()[1].run(t, plane, launch{replica: "-steer-page"})
-	s := newFixture(t, plane, "steer-page", 5)
-	s.controller = runSteer(t, plane, "-page")
-	s.create(rollingUpdate(intstr.FromInt(1), intstr.FromInt(0)))
-	s.waitForStatus(complete(5))
-	require.Len(t, pageCommands(t), 9, "this test must run every command")
-
-	s.runPage("OnDelete")
-	s.waitForPhase(steer.Complete)
-	assert.Equal(t, corev1.ConditionTrue, condition(s.get(), steer.Recorded).Status)
-	s.runPage("set image")
-	message := s.waitForPhase(steer.AwaitingApproval)
-	assert.Equal(t, message, s.runPage(".message"))
-	assert.Equal(t, "v1:4 v2:1", s.versions())
-
-	s.runPage("paused=true")
-	_, revision, _ := strings.Cut(message, policy.ApprovedAnnotation+"=")
-	_, err := s.shell(strings.Replace(pageCommand(t, "REVISION"), "REVISION", revision, 1))
-	require.NoError(t, err)
-	s.settlesIn(steer.Paused)
-	assert.Equal(t, "v1:4 v2:1", s.versions())
-	s.runPage("paused-")
-	s.runPage("kubectl wait")
-	assert.Equal(t, "v2:5", s.versions())
-
-	s.runPage("rollout undo")
-	s.waitForPhase(steer.Complete)
-	assert.Equal(t, "v1:5", s.versions())
-	s.runPage("RollingUpdate")
-	s.rollout("status")
+	t.Run("steer", func(t *testing.T) {
+		controllers()[1].run(t, plane, launch{replica: "-steer-page"})
+		s := pageFixture(t)
+		_, err := s.shell("kubectl dsplan pause agent")
+		require.ErrorContains(t, err, "kube-controller-manager ignores")
+		assert.Contains(t, s.mustShell("echo {} | kubectl dsplan steer agent --policy - --timeout=1ms 2>&1"), "No program has responded")
+		s.mustShell("kubectl dsplan hand-back agent")
+		s.controller = runSteer(t, plane, "-page", withoutLease)
+		followPage(s, appsv1.OnDeleteDaemonSetStrategyType)
+	})
+	t.Run("controller", func(t *testing.T) {
+		controllers()[0].run(t, plane, launch{replica: "-steer-page"})
+		followPage(pageFixture(t), appsv1.RollingUpdateDaemonSetStrategyType)
+	})
 }
 
-// pageCommands returns the kubectl commands in the code blocks of the README of examples/steer.
-func pageCommands(t *testing.T) []string {
+// pageFixture has a DaemonSet on five nodes. The canary has a real kubelet, so that a pull can fail.
+func pageFixture(t *testing.T) *fixture {
 	t.Helper()
-	page, err := os.ReadFile("../steer/README.md")
+	s := newFixture(t, sharedPlane(t), "steer-page", 0)
+	s.addKubelet(0)
+	for i := range 4 {
+		s.addNode(i + 1)
+	}
+	s.create(rollingUpdate(intstr.FromInt(2), intstr.FromInt(0)))
+	s.waitForStatus(complete(5))
+	return s
+}
+
+func followPage(s *fixture, strategy appsv1.DaemonSetUpdateStrategyType) {
+	t, budget := s.t, s.get().Spec.UpdateStrategy.RollingUpdate
+	page := pageCommands(t, "../steer/README.md", "## Install")
+	left := slices.Clone(page)
+	run := func(end string, wantExit int) string {
+		i := slices.IndexFunc(page, func(command string) bool { return strings.HasSuffix(command, end) })
+		require.GreaterOrEqual(t, i, 0, "the page has no command that ends with %q", end)
+		left = slices.DeleteFunc(left, func(command string) bool { return command == page[i] })
+		out, err := s.shell("cd ../..; " + page[i] + " 2>&1")
+		t.Logf("$ %s\n%s", page[i], out)
+		if wantExit == 0 {
+			require.NoError(t, err)
+		} else {
+			require.ErrorContains(t, err, fmt.Sprint("exit status ", wantExit))
+		}
+		return out
+	}
+
+	assert.NotContains(t, run("canary.yaml", 0), "warning")
+	s.waitForPhase(steer.Complete)
+	assert.Equal(t, appsv1.DaemonSetUpdateStrategy{Type: strategy, RollingUpdate: budget}, s.get().Spec.UpdateStrategy)
+	assert.Equal(t, steer.IsRequested(s.get()), condition(s.get(), steer.Recorded).Status == corev1.ConditionTrue)
+	stable := s.get().Spec.Template
+
+	run(":missing", 0)
+	assert.Contains(t, run("--watch", 4), s.node(0))
+	assert.Equal(t, "missing:1 v1:4", s.versions())
+	assert.Contains(t, run("approve agent", 1), "does not await approval")
+	run("pause agent", 0)
+	s.kubectl("", "set", "env", "daemonset/agent", "SECOND=bad")
+	s.waitForPhase(steer.Paused)
+	run("abort agent", 0)
+	assert.Equal(t, stable, s.get().Spec.Template)
+	s.waitForPhase(steer.Complete)
+	assert.Equal(t, "v1:5", s.versions())
+
+	run(":v2", 0)
+	s.waitForPhase(steer.AwaitingApproval)
+	assert.Contains(t, run("status agent", 3), "AwaitingApproval")
+	assert.Contains(t, run("--dry-run=server", 0), "releases the update")
+	run("pause agent", 0)
+	assert.Contains(t, run("approve agent", 0), "/5 is approved")
+	s.settlesIn(steer.Paused)
+	assert.Equal(t, "v1:4 v2:1", s.versions())
+	run("resume agent", 0)
+	run("--timeout=1h", 0)
+	assert.Equal(t, "v2:5", s.versions())
+	s.mustShell(documentedWait(t))
+
+	assert.Contains(t, run("abort agent", 1), "already current")
+	s.rollout("undo")
+	s.waitForPhase(steer.Complete)
+	assert.Equal(t, "v1:5", s.versions())
+	assert.NotContains(t, run("hand-back agent", 0), "warning")
+	assert.NotContains(t, s.get().Annotations, policy.Annotation)
+	s.rollout("status")
+	assert.Empty(t, left, "this test must run every command")
+}
+
+// pageCommands returns the kubectl commands in the code blocks of a page, up to a heading.
+func pageCommands(t *testing.T, file, heading string) []string {
+	t.Helper()
+	page, err := os.ReadFile(file)
 	require.NoError(t, err)
+	text, _, _ := strings.Cut(string(page), heading)
 	var commands []string
-	for line := range strings.Lines(string(page)) {
+	for line := range strings.Lines(text) {
 		if line = strings.TrimSpace(line); strings.HasPrefix(line, "kubectl ") {
 			commands = append(commands, line)
 		}
@@ -69,39 +124,34 @@ func pageCommands(t *testing.T) []string {
 	return commands
 }
 
-// pageCommand returns the only command that contains a text.
-func pageCommand(t *testing.T, text string) string {
+// documentedWait returns the command that waits for the condition RolledOut.
+func documentedWait(t *testing.T) string {
 	t.Helper()
-	commands := slices.DeleteFunc(pageCommands(t), func(command string) bool { return !strings.Contains(command, text) })
-	require.Len(t, commands, 1, "commands with %q", text)
+	commands := pageCommands(t, "../../docs/rollouts.md", "## The record")
+	require.Len(t, commands, 1)
 	return commands[0]
 }
 
-// runPage runs the command that contains a text, and returns its output.
-func (s *fixture) runPage(text string) string {
+func (s *fixture) mustShell(command string) string {
 	s.t.Helper()
-	out, err := s.shell(pageCommand(s.t, text))
-	require.NoError(s.t, err)
+	out, err := s.shell(command)
+	require.NoError(s.t, err, out)
 	return out
 }
 
 // shell runs one kubectl command in sh, in the namespace of the fixture. The command can contain quotes and substitutions.
 func (s *fixture) shell(command string) (string, error) {
 	s.t.Helper()
-	executable, err := os.Executable()
-	require.NoError(s.t, err)
-	kubeconfig, err := s.plane.Kubeconfig(controlplane.Admin(), s.plane.Server())
-	require.NoError(s.t, err)
 	ctx, cancel := context.WithTimeout(s.ctx, timeout)
 	defer cancel()
-	cmd := exec.CommandContext(ctx, "sh", "-c", `kubectl() { exec "$KUBECTL" --namespace "$NAMESPACE" "$@"; }; `+command)
-	cmd.Env = append(os.Environ(), components.Variable+"="+components.Kubectl, "KUBECTL="+executable,
-		"KUBECONFIG="+kubeconfig, "NAMESPACE="+s.ns, "HOME="+s.plane.Folder(), "KUBERC=off")
+	cmd := exec.CommandContext(ctx, "sh", "-c", `kubectl() { exec "$KUBECTL" "$@" --namespace "$NAMESPACE"; }; `+command)
+	kubectl := s.plane.KubectlCommand(ctx)
+	cmd.Env = slices.Concat(kubectl.Env, []string{"KUBECTL=" + kubectl.Path, "NAMESPACE=" + s.ns})
 	var stderr strings.Builder
 	cmd.Stderr = &stderr
 	out, err := cmd.Output()
 	if err != nil {
-		return "", fmt.Errorf("%s: %w: %s", command, err, &stderr)
+		return string(out), fmt.Errorf("%s: %w: %s", command, err, &stderr)
 	}
 	return string(out), nil
 }

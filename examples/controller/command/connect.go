@@ -26,7 +26,9 @@ func (o *options) connect(cfg *clientgo.Config, accountDir string) error {
 	if err != nil {
 		return fmt.Errorf("kubeconfig: %w", err)
 	}
-	rest.AddUserAgent(config, cfg.Name)
+	// The first part names the field manager, by which package control recognizes the controller.
+	_, details, _ := strings.Cut(rest.AddUserAgent(config, cfg.Name).UserAgent, "/")
+	config.UserAgent = cfg.Name + "/" + details
 	config.ContentType = "application/vnd.kubernetes.protobuf"
 	config.QPS, config.Burst = float32(o.qps), o.burst
 	if cfg.Client, err = kubernetes.NewForConfig(config); err != nil {

@@ -84,3 +84,17 @@ func TestDeprecatedFlags(t *testing.T) {
 		assert.Equal(t, 2, command.Controller().Run(t.Context(), []string{arg, "--version"}, io.Discard, io.Discard), arg)
 	}
 }
+
+// TestFieldManager checks the name by which package control recognizes the controller, whatever the name of the executable.
+func TestFieldManager(t *testing.T) {
+	t.Setenv("KUBECONFIG", filepath.Join(t.TempDir(), "none"))
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		fmt.Fprintf(w, `{"gitVersion": %q}`, r.UserAgent())
+	}))
+	defer server.Close()
+	cfg, err := command.Connect(command.Controller(), []string{"--server=" + server.URL}, t.TempDir(), io.Discard)
+	require.NoError(t, err)
+	got, err := cfg.Client.Discovery().ServerVersion()
+	require.NoError(t, err)
+	assert.Regexp(t, "^daemonplan-controller/", got.GitVersion)
+}

@@ -59,6 +59,7 @@ func (a *app) rootCommand() *cobra.Command {
 	root.SetErr(a.ErrOut)
 	a.config.AddFlags(root.PersistentFlags())
 	a.completeConfig(root)
+	root.AddCommand(a.writeCommands()...)
 	return root
 }
 

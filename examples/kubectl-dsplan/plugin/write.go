@@ -1,0 +1,126 @@
+package plugin
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/control"
+	"github.com/spf13/cobra"
+	appsv1 "k8s.io/api/apps/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/wait"
+)
+
+const (
+	defaultResponseTime = 10 * time.Second
+	conflictTime        = time.Minute // how long a command repeats a request that conflicts with status writes
+)
+
+type decision func(daemonset.Snapshot) (control.Change, error)
+
+// writer is one execution of a command that changes a DaemonSet.
+type writer struct {
+	*app
+	dryRun string
+	wait   time.Duration // for the response of a program; zero does not check
+}
+
+func (w *writer) command(use, short string, run func(context.Context, []string) error) *cobra.Command {
+	modes := []string{"none", "client", "server"}
+	cmd := &cobra.Command{Use: use, Short: short, Args: cobra.ExactArgs(1), ValidArgsFunction: w.completeName, RunE: w.connected(run)}
+	cmd.PreRunE = func(*cobra.Command, []string) error {
+		if !slices.Contains(modes, w.dryRun) {
+			return usagef("--dry-run must be none, client or server")
+		}
+		if w.wait < 0 {
+			return usagef("--timeout must not be negative")
+		}
+		return nil
+	}
+	cmd.Flags().StringVar(&w.dryRun, "dry-run", "none", "client only prints the result; server also lets the API server check the request")
+	cmd.Flags().Lookup("dry-run").NoOptDefVal = "client"
+	_ = cmd.RegisterFlagCompletionFunc("dry-run", cobra.FixedCompletions(modes, cobra.ShellCompDirectiveNoFileComp)) // the flag exists
+	return cmd
+}
+
+// change decides once, writes the result, and reports it.
+func (w *writer) change(ctx context.Context, name string, decide decision) error {
+	s, err := w.snapshot(ctx, name)
+	if err != nil {
+		return err
+	}
+	ds := s.Objects.DaemonSet
+	c, err := decide(s)
+	if err == nil && !c.Empty() && w.dryRun != "client" {
+		ds, err = w.send(ctx, ds, c)
+	}
+	if err != nil {
+		return err
+	}
+	note := map[string]string{"client": " (dry run)", "server": " (server dry run)"}[w.dryRun]
+	if c.Empty() {
+		note = " unchanged" + note
+	}
+	fmt.Fprintln(w.Out, oneLine("daemonset.apps/"+ds.Name+note+": "+c.Message))
+	for _, text := range c.Warnings {
+		w.warnf("warning: %s", text)
+	}
+	if w.wait > 0 && w.dryRun == "none" {
+		w.awaitProgram(ctx, ds)
+	}
+	return nil
+}
+
+// snapshot reads the DaemonSet by itself, because a listing drops its managed fields. No decision needs events.
+func (w *writer) snapshot(ctx context.Context, name string) (daemonset.Snapshot, error) {
+	ds, err := w.getDaemonSet(ctx, name)
+	if err != nil {
+		return daemonset.Snapshot{}, err
+	}
+	l, err := w.read(ctx, query{namespaces: []string{ds.Namespace}, name: ds.Name})
+	if err != nil {
+		return daemonset.Snapshot{}, err
+	}
+	listed := l.cluster.DaemonSets()[0]
+	listed.Objects.DaemonSet = ds
+	return daemonset.Snapshot{Objects: listed.Objects, Now: time.Now()}, listed.Err
+}
+
+// send reads only the DaemonSet again after a conflict, because the next status write would overtake a new snapshot.
+func (w *writer) send(ctx context.Context, ds *appsv1.DaemonSet, c control.Change) (*appsv1.DaemonSet, error) {
+	options := metav1.PatchOptions{FieldManager: "kubectl-dsplan"}
+	if w.dryRun == "server" {
+		options.DryRun = []string{metav1.DryRunAll}
+	}
+	for start := time.Now(); ; {
+		patch, err := c.Patch(ds)
+		if err != nil {
+			return nil, err
+		}
+		stored, err := w.client.AppsV1().DaemonSets(ds.Namespace).Patch(ctx, ds.Name, types.StrategicMergePatchType, patch, options)
+		if !apierrors.IsConflict(err) || time.Since(start) > conflictTime {
+			return stored, err
+		}
+		if ds, err = w.getDaemonSet(ctx, ds.Name); err != nil {
+			return nil, err
+		}
+	}
+}
+
+// awaitProgram only warns, because the write has succeeded.
+func (w *writer) awaitProgram(ctx context.Context, ds *appsv1.DaemonSet) {
+	err := wait.PollUntilContextTimeout(ctx, 200*time.Millisecond, w.wait, true, func(ctx context.Context) (bool, error) {
+		if latest, err := w.getDaemonSet(ctx, ds.Name); err == nil {
+			ds = latest
+		}
+		return control.Unattended(ds) == "", nil
+	})
+	if err != nil {
+		w.warnf("warning: %s", control.Unattended(ds))
+	}
+}

@@ -1,0 +1,73 @@
+package plugin
+
+import (
+	"context"
+	"io"
+	"os"
+	"strings"
+
+	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/control"
+	"github.com/spf13/cobra"
+)
+
+// writeCommands returns the commands that change a DaemonSet.
+func (a *app) writeCommands() []*cobra.Command {
+	simple := func(use, short string, decide decision) *cobra.Command {
+		w := &writer{app: a}
+		return w.command(use, short, func(ctx context.Context, args []string) error { return w.change(ctx, args[0], decide) })
+	}
+	return []*cobra.Command{
+		a.steerCommand(),
+		a.approveCommand(),
+		simple("pause NAME", "Pause the updates of a DaemonSet", control.Pause),
+		simple("resume NAME", "End a pause", control.Resume),
+		simple("abort NAME", "Return to the stable revision, and end a pause", control.Abort),
+		simple("hand-back NAME", "Remove the rollout policy, and return to rolling updates", control.HandBack),
+	}
+}
+
+func (a *app) approveCommand() *cobra.Command {
+	w := &writer{app: a}
+	cmd := w.command("approve NAME [HASH/NUMBER]", "Approve the attempt that awaits approval", func(ctx context.Context, args []string) error {
+		expected := strings.Join(args[1:], "")
+		if len(args) > 1 && expected == "" { // an unset variable in a script must not approve any attempt
+			return usagef("the attempt is empty; want HASH/NUMBER")
+		}
+		return w.change(ctx, args[0], func(s daemonset.Snapshot) (control.Change, error) { return control.Approve(s, expected) })
+	})
+	cmd.Long = cmd.Short + ".\n\nWith HASH/NUMBER, approve only that attempt, even before its first stage is complete. --dry-run shows the current attempt."
+	cmd.Args = cobra.RangeArgs(1, 2)
+	return cmd
+}
+
+func (a *app) steerCommand() *cobra.Command {
+	w := &writer{app: a}
+	var file string
+	cmd := w.command("steer NAME --policy FILE", "Give a DaemonSet a rollout policy", func(ctx context.Context, args []string) error {
+		text, err := w.readPolicy(file)
+		if err != nil {
+			return err
+		}
+		return w.change(ctx, args[0], func(s daemonset.Snapshot) (control.Change, error) { return control.Steer(s, text) })
+	})
+	cmd.Flags().StringVar(&file, "policy", "", "the `file` with the rollout policy; - is the standard input")
+	cmd.Flags().DurationVar(&w.wait, "timeout", defaultResponseTime, "warn if no program responds within this time; 0 does not check")
+	return cmd
+}
+
+func (w *writer) readPolicy(file string) ([]byte, error) {
+	const limit = 1 << 20 // more than any valid policy
+	switch file {
+	case "":
+		return nil, usagef("steer needs --policy FILE")
+	case "-":
+		return io.ReadAll(io.LimitReader(w.In, limit))
+	}
+	f, err := os.Open(file)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	return io.ReadAll(io.LimitReader(f, limit))
+}

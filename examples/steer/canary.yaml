@@ -1,0 +1,3 @@
+canary: {nodes: 1}
+approval: manual
+maxFailed: {pods: 1, deadline: 5m}
