@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"regexp"
 	"time"
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/status"
 	"github.com/daemonplan/daemonplan/daemonset/summary"
 	"github.com/daemonplan/daemonplan/examples/dsplan/live"
+	"github.com/daemonplan/daemonplan/rollout/policy"
 	"github.com/spf13/cobra"
 )
 
@@ -30,8 +32,8 @@ func (a *app) statusCommand() *cobra.Command {
 The exit status is 4 if a DaemonSet is stalled, 3 if one is progressing or waiting, and otherwise 0.
 It is 1 for an error, and 2 for wrong usage.
 
---watch also waits through pauses and for approvals. Its exit status is 3 after --timeout, and 1 if
-the DaemonSet is deleted.`
+--watch also waits through pauses and for approvals. Its exit status is 3 after --timeout, 4 after a
+return to the stable revision, and 1 if the DaemonSet is deleted.`
 	s.cmd.Example = "  kubectl dsplan status -A\n  kubectl dsplan status agent --watch --timeout 30m"
 	flags := s.cmd.Flags()
 	flags.BoolVarP(&s.watches, "watch", "w", false, "show the progress until the DaemonSet is complete or stalled")
@@ -81,9 +83,26 @@ func (s *statusReader) summarize(ctx context.Context) error {
 	case s.query.name == "":
 		_, err = fmt.Fprint(s.Out, summary.Table(reports, s.style()))
 	default:
-		_, err = fmt.Fprint(s.Out, summary.Progress(reports[0], s.style()))
+		_, err = fmt.Fprint(s.Out, s.progress(reports[0]))
 	}
 	return err
+}
+
+// progress returns the details of a DaemonSet. Its next step names the commands of the plugin.
+func (s *statusReader) progress(report status.Report) string {
+	if report.Rollout != nil {
+		rollout := *report.Rollout
+		commands := map[string]string{"approve": `annotate .*` + policy.ApprovedAnnotation + `=\S+`, "resume": `annotate .*` + policy.PausedAnnotation + "-"}
+		if rollout.Stable != "" {
+			commands["abort"] = `rollout undo --namespace \S+ \S*\w( --to-revision.\d+)?`
+		}
+		for command, pattern := range commands {
+			line := fmt.Sprintf("kubectl dsplan %s -n %s %s", command, s.namespace, s.query.name)
+			rollout.Message = regexp.MustCompile("kubectl "+pattern).ReplaceAllLiteralString(rollout.Message, line)
+		}
+		report.Rollout = &rollout
+	}
+	return summary.Progress(report, s.style())
 }
 
 func (s *statusReader) style() summary.Options {

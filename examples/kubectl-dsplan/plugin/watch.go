@@ -4,10 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/daemonplan/daemonplan/daemonset/status"
-	"github.com/daemonplan/daemonplan/daemonset/summary"
 	"github.com/daemonplan/daemonplan/examples/dsplan/live"
 	appsv1 "k8s.io/api/apps/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -56,7 +56,6 @@ func (s *statusReader) watch(ctx context.Context) error {
 	err := wait.PollUntilContextCancel(ctx, pollInterval, true, w.poll)
 	switch {
 	case err == nil:
-		s.exit = live.ExitStatus(w.report.Phase)
 	case ctx.Err() == nil:
 		return err
 	case w.seen == nil:
@@ -88,12 +87,25 @@ func (w *watcher) poll(ctx context.Context) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	if w.seen != nil && report.Revision != w.report.Revision {
+	w.seen, w.took, w.failure, w.refusals = snapshot.Objects.DaemonSet, time.Since(start), nil, 0
+	return w.conclude(report)
+}
+
+// conclude shows a report, sets the exit status, and reports whether the watch ends.
+func (w *watcher) conclude(report status.Report) (bool, error) {
+	last := w.report
+	w.report, w.exit = report, live.ExitStatus(report.Phase)
+	switch {
+	case last.Revision == "" || last.Revision == report.Revision:
+	case last.Rollout != nil && strings.HasSuffix(report.Revision, "-"+last.Rollout.Stable):
+		w.warnf("the update to %s was given up; the DaemonSet returns to the stable revision %s", last.Revision, report.Revision)
+		w.exit = live.ExitStatus(status.Stalled)
+		return true, nil // a rollback must not look like a complete update
+	default:
 		w.warnf("the template has changed; now watching the revision %s", report.Revision)
 	}
-	w.seen, w.report, w.took, w.failure, w.refusals = snapshot.Objects.DaemonSet, report, time.Since(start), nil, 0
 	ends := report.ObservedGeneration >= report.Generation && report.Phase != status.Progressing && report.Phase != status.Waiting
-	return ends, w.screen.show(summary.Progress(report, w.style()))
+	return ends, w.screen.show(w.progress(report))
 }
 
 // isDue reports whether it is time for new lists. Pods, nodes and time can change the answer without changing the DaemonSet.

@@ -1,0 +1,82 @@
+package plugin_test
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"k8s.io/cli-runtime/pkg/genericiooptions"
+
+	"github.com/daemonplan/daemonplan/examples/kubectl-dsplan/plugin"
+)
+
+// pagedServer has two pages of nodes, whose token expires a number of times, and a DaemonSet with an unknown field.
+func pagedServer(t *testing.T, expiries int32) http.HandlerFunc {
+	t.Helper()
+	var lists atomic.Int32
+	return func(w http.ResponseWriter, r *http.Request) {
+		assert.Equal(t, "500", r.FormValue("limit"))
+		w.Header().Set("Content-Type", "application/json")
+		list := func(version, kind, token, item string) {
+			fmt.Fprintf(w, `{"kind":"%sList","apiVersion":%q,"metadata":{"continue":%q},"items":[%s]}`, kind, version, token, item)
+		}
+		switch resource := path.Base(r.URL.Path); {
+		case resource == "daemonsets":
+			list("apps/v1", "DaemonSet", "", `{"metadata":{"namespace":"default","name":"agent","uid":"u","resourceVersion":"1"},
+				"spec":{"selector":{"matchLabels":{"a":"b"}},"template":{"metadata":{"labels":{"a":"b"}},
+				"spec":{"futureField":1,"containers":[{"name":"main","image":"v1"}]}}}}`)
+		case resource != "nodes":
+			list("v1", "", "", "")
+		case r.FormValue("continue") == "":
+			list("v1", "Node", "next", fmt.Sprintf(`{"metadata":{"name":"list-%d"}}`, lists.Add(1)))
+		case lists.Load() <= expiries:
+			w.WriteHeader(http.StatusGone)
+			fmt.Fprint(w, `{"kind":"Status","apiVersion":"v1","status":"Failure","reason":"Expired","code":410,"message":"too\nold\u001b"}`)
+		default:
+			list("v1", "Node", "", `{"metadata":{"name":"second-page"}}`)
+		}
+	}
+}
+
+// askServer returns both outputs of a command, and its exit status.
+func askServer(t *testing.T, handler http.HandlerFunc, args ...string) (string, int) {
+	t.Helper()
+	server := httptest.NewServer(handler)
+	defer server.Close()
+	config := filepath.Join(t.TempDir(), "config")
+	require.NoError(t, os.WriteFile(config, fmt.Appendf(nil,
+		"clusters: [{name: c, cluster: {server: %q}}]\ncontexts: [{name: c, context: {cluster: c}}]\ncurrent-context: c", server.URL), 0o600))
+	var out strings.Builder
+	exit := plugin.Run(t.Context(), append(args, "--kubeconfig", config), genericiooptions.IOStreams{Out: &out, ErrOut: &out})
+	return out.String(), exit
+}
+
+func TestExpiredTokenStartsAgain(t *testing.T) {
+	for _, command := range []string{"plan", "dump"} {
+		out, exit := askServer(t, pagedServer(t, 1), command)
+		require.Zero(t, exit, out)
+		require.Regexp(t, `(?s)futureField.*list-2.*second-page`, out)
+		require.NotContains(t, out, "list-1")
+	}
+}
+
+func TestBadAnswersGiveOneLine(t *testing.T) {
+	for want, handler := range map[string]http.HandlerFunc{
+		`too old\u001b`:            pagedServer(t, 100),
+		"not a list of daemonsets": func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "<html>") },
+		"timed out after 1s":       func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() },
+	} {
+		out, exit := askServer(t, handler, "status", "agent", "--watch", "--timeout=1s")
+		require.Equal(t, 1, exit, out)
+		require.Contains(t, out, want)
+		require.Equal(t, 1, strings.Count(out, "\n"), out)
+	}
+}
