@@ -94,8 +94,10 @@ func (c *Change) warnIfStopped(s daemonset.Snapshot) {
 		c.warn(stalled.Message)
 	}
 	if plan, err := planOf(c.annotated(s)); err == nil && plan.Rollout != nil {
-		if phase := steer.Phase(plan.Rollout.Phase); phase == steer.InvalidPolicy || phase == steer.UnreadableRecord || phase == steer.OutsideWindow || phase == steer.Paused {
+		if phase := steer.Phase(plan.Rollout.Phase); phase == steer.InvalidPolicy || phase == steer.UnreadableRecord || phase == steer.OutsideWindow {
 			c.warn(plan.Rollout.Message)
+		} else if phase == steer.Paused {
+			c.warn("The update stays paused until you resume it.")
 		}
 	}
 }
