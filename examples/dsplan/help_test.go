@@ -38,7 +38,7 @@ func TestHelpKnowsEveryWord(t *testing.T) {
 			if strings.HasSuffix(file, "_test.go") || strings.HasPrefix(filepath.Base(file), "defaults") { // defaults of the API server
 				continue
 			}
-			if filepath.Base(filepath.Dir(file)) == "dump" { // it has kinds and field values, but no reasons
+			if dir := filepath.Base(filepath.Dir(file)); dir == "dump" || dir == "plantest" { // they have kinds and field values, but no reasons
 				continue
 			}
 			content, err := os.ReadFile(file)
