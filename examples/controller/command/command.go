@@ -100,7 +100,12 @@ func (p *Program) serve(ctx context.Context, o *options, cfg clientgo.Config) er
 	if cfg.Driver.DryRun {
 		served.report = newReport(ctx, o, cfg)
 	}
-	cfg.Runner.OnSync = served.record
+	metrics := newRolloutMetrics()
+	cfg.Collectors = append(cfg.Collectors, metrics.stalled, metrics.needsHelp)
+	cfg.Runner.OnSync = func(r clusterapi.SyncRecord) {
+		served.record(r)
+		metrics.record(r)
+	}
 	controller, err := clientgo.New(cfg)
 	if err != nil {
 		return err

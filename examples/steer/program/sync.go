@@ -28,7 +28,9 @@ func (s *steerer) Sync(ctx context.Context, key types.NamespacedName) (clusterap
 		next, err = s.decide(ctx, o)
 		if len(next.Plan.Revisions) > 0 && len(next.Conditions) > 0 && !s.dryRun {
 			// The event of the revision usually triggers the second sync earlier.
-			return daemonset.Plan{DaemonSetRef: next.Plan.DaemonSetRef, Revisions: next.Plan.Revisions, NextChange: o.Now().Add(time.Second)}, nil
+			return daemonset.Plan{
+				DaemonSetRef: next.Plan.DaemonSetRef, Revisions: next.Plan.Revisions, Rollout: next.Plan.Rollout, NextChange: o.Now().Add(time.Second),
+			}, nil
 		}
 		s.showPhase(key, next.Phase)
 		if err != nil {

@@ -1,0 +1,28 @@
+# Alert rules for Prometheus. They need the job daemonplan-steer, as docs/install.md configures it.
+groups:
+  - name: daemonplan-steer
+    rules:
+      - alert: DaemonplanRolloutStalled
+        expr: max by (job, namespace, name) (daemonplan_rollout_stalled{job="daemonplan-steer"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The rollout of {{ $labels.namespace }}/{{ $labels.name }} is stalled. Read its condition Stalled.
+      - alert: DaemonplanRolloutNeedsHelp
+        expr: >-
+          max by (job, namespace, name) (daemonplan_rollout_needs_help{job="daemonplan-steer"}) == 1
+          unless on (job, namespace, name) daemonplan_rollout_stalled == 1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: Nodes or pods of {{ $labels.namespace }}/{{ $labels.name }} fail. Read its condition Reconciling.
+      - alert: DaemonplanNoLeader
+        expr: absent(daemonplan_leader{job="daemonplan-steer"} == 1)
+        for: 5m
+        labels:
+          job: daemonplan-steer
+          severity: critical
+        annotations:
+          summary: No replica of daemonplan-steer leads, or Prometheus does not scrape the leader.
