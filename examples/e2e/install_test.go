@@ -106,7 +106,7 @@ func (i installation) testMetrics(t *testing.T) {
 	names := slices.Compact(slices.Sorted(slices.Values(regexp.MustCompile(`daemonplan_\w+`).FindAllString(string(rules), -1))))
 	serves := func(want ...string) {
 		t.Helper()
-		require.EventuallyWithT(t, func(c *assert.CollectT) { assert.Equal(c, want, scrape(c, process, names)) }, timeout, 50*time.Millisecond)
+		require.EventuallyWithT(t, func(c *assert.CollectT) { assert.Equal(c, want, scrape(c, process, names)) }, time.Minute, 50*time.Millisecond)
 	}
 	daemonSets := i.plane.Client.AppsV1().DaemonSets("default")
 	patch := func(text string, subresources ...string) {
@@ -164,12 +164,12 @@ func (i installation) setWaiting(t *testing.T, reason string) {
 		list.Items[0].Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "main", State: state}}
 		_, err = pods.UpdateStatus(t.Context(), &list.Items[0], metav1.UpdateOptions{})
 		require.NoError(c, err)
-	}, timeout, 50*time.Millisecond)
+	}, time.Minute, 50*time.Millisecond)
 }
 
 // scrape returns the samples of the named metrics.
 func scrape(c *assert.CollectT, process *controlplane.Process, names []string) []string {
-	address := regexp.MustCompile(`msg=listening address=(\S+)`).FindStringSubmatch(process.Tail(1000))
+	address := regexp.MustCompile(`msg=listening address=(\S+)`).FindStringSubmatch(process.Tail(1 << 20))
 	require.NotNil(c, address)
 	response, err := http.Get("http://" + address[1] + "/metrics")
 	require.NoError(c, err)
