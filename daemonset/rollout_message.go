@@ -5,6 +5,8 @@ import (
 	"strconv"
 	"strings"
 
+	appsv1 "k8s.io/api/apps/v1"
+
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 	"github.com/daemonplan/daemonplan/rollout"
 	"github.com/daemonplan/daemonplan/rollout/policy"
@@ -31,6 +33,8 @@ func (c *cluster) message(r *Rollout) (text string, stalled bool) {
 func (c *cluster) nodesMessage(r *Rollout) string {
 	switch rules := &c.attempt.Rules; {
 	case r.Phase == rollout.Complete:
+	case r.Phase == rollout.AnalysisFailed:
+		return "Check these nodes: " + someNames(r.NeedHelp) + ". "
 	case len(r.NeedHelp) > 0:
 		text := "These nodes are down, or their pod is missing, fails or has crashed recently: " + someNames(r.NeedHelp) + ". "
 		if c.keepsStable() { // a deleted pod can return with the stable template
@@ -65,6 +69,8 @@ func (c *cluster) stalledMessage(r *Rollout) string {
 	switch Reason(r.Phase) {
 	case Reason(rollout.TooManyFailed):
 		return c.failedMessage(r)
+	case Reason(rollout.AnalysisFailed):
+		return "An updated pod has failed the analysis. To continue, remove its label " + rollout.FailedLabel + ". To go back, " + c.undo()
 	case Reason(rollout.NoCanaryNodes):
 		if stages := c.attempt.Rules.Stages; len(stages) > 0 && !stages[0].Canary {
 			return "No eligible node has the labels of the first wave. Label a node, or correct the rollout policy."
@@ -99,6 +105,9 @@ func (c *cluster) progressMessage(r *Rollout) string {
 	case Reason(rollout.AwaitingApproval):
 		return fmt.Sprintf("The first updated pods are available. To update the other nodes, run: kubectl annotate --overwrite %s %s=%s",
 			c.target(), policy.ApprovedAnnotation, r.Approval)
+	case Reason(rollout.AwaitingAnalysis):
+		return fmt.Sprintf("The updated pods wait for a verdict. If they work, run: kubectl label --overwrite --namespace %s pods --selector '%s,%s=%s' %s=%[4]s",
+			c.ds.ref.Namespace, c.ds.selector, appsv1.ControllerRevisionHashLabelKey, c.revision.Hash, rollout.PassedLabel)
 	case PartitionReached:
 		return "The rollout policy keeps the other outdated pods. To continue, lower its partition."
 	case Reason(rollout.Paused):

@@ -14,6 +14,8 @@ const (
 	Complete         Phase = "Complete"         // all nodes have an available updated pod, except those that are left out
 	Updating         Phase = "Updating"         // outdated pods are left, or updated pods are not available yet
 	AwaitingApproval Phase = "AwaitingApproval" // the first stage needs only the approval
+	AwaitingAnalysis Phase = "AwaitingAnalysis" // the open stage waits for PassedLabel
+	AnalysisFailed   Phase = "AnalysisFailed"   // an updated pod has FailedLabel
 )
 
 // Account says how far an attempt is.
@@ -77,6 +79,8 @@ func (t *Totals) phase(a *Attempt, wait Reason) Phase {
 		return Phase(wait)
 	case len(a.Record.Failed) > 0:
 		return Phase(TooManyFailed)
+	case t.nodes[isRefused] > 0:
+		return AnalysisFailed
 	case wait == PartitionReached && t.selected == 0 && t.nodes[isDisrupted] == 0:
 		return Phase(wait)
 	case a.openStage() != nil && t.progress.Outdated > 0:

@@ -16,8 +16,8 @@ type evidence struct {
 }
 
 func (e *evidence) count(p *policyResult, by int) {
-	for rest := uint32(p.facts); rest != 0; rest &= rest - 1 {
-		e.nodes[bits.TrailingZeros32(rest)] += by
+	for rest := uint64(p.facts); rest != 0; rest &= rest - 1 {
+		e.nodes[bits.TrailingZeros64(rest)] += by
 	}
 	if p.facts.has(isLeftOut) {
 		e.leftOut.count(p, by)

@@ -18,6 +18,7 @@ const (
 	isBroken                 // see nodeState.broken
 	isFailing                // see nodeState.failing
 	isWithoutPod             // see nodeState.isWithoutPod
+	isRefused                // see nodeState.refused
 	needsHelp                // the update waits for the node, which fails, is down, has a broken updated pod or gets no pod
 
 	// Facts about the record.
@@ -36,15 +37,17 @@ const (
 	isMember        // the node belongs to the stage
 	isUnstarted     // the member is not reached
 	runsNewTemplate // the member has or gets an updated pod
-	isBaked         // the member is updated, and Terms.Pending is false
+	isBaked         // the member is updated, Terms.Pending is false, and it needs no verdict
 	isAwaited       // the stage waits for the member
+	isUnripe        // the same, and not only for a verdict
 	isBaking        // the same, but only until Terms.Until
+	needsVerdict    // the member lacks only PassedLabel
 
 	numFacts
 )
 
 // facts is a set of facts.
-type facts uint32
+type facts uint64
 
 func (f facts) has(x fact) bool { return f&(1<<x) != 0 }
 
@@ -85,6 +88,7 @@ func (s *nodeState) addFailureFacts(f *facts) {
 	r := &s.attempt.Record
 	failed := inSet(r.Failed, s.digest)
 	f.set(isWithoutPod, s.isWithoutPod())
+	f.set(isRefused, s.refused)
 	f.set(isBroken, s.broken)
 	f.set(isFailing, s.failing)
 	f.set(needsHelp, failed || s.keepsFailingPod() || f.has(isIncomplete) && (s.outage != nil || !s.Eligible))
@@ -109,14 +113,17 @@ func (s *nodeState) addStageFacts(f *facts, stage *Stage) {
 }
 
 func (s *nodeState) addMemberFacts(f *facts, stage *Stage) {
-	baked := f.has(isUpdated) && !s.terms.Pending
+	ripe := f.has(isUpdated) && !s.terms.Pending
+	baked := ripe && !s.lacksVerdict()
 	joinedUpdated := stage.Selector != nil && f.has(isNew) && s.outdated == nil
 	f.set(isMember, true)
 	f.set(isUnstarted, !s.reached)
 	f.set(runsNewTemplate, s.Role != OnlyStable)
 	f.set(isBaked, baked)
 	f.set(isAwaited, !baked && !joinedUpdated && !s.isVacated())
-	f.set(isBaking, f.has(isAwaited) && f.has(isUpdated) && !s.terms.Until.IsZero())
+	f.set(needsVerdict, ripe && !baked)
+	f.set(isUnripe, f.has(isAwaited) && !ripe)
+	f.set(isBaking, f.has(isUnripe) && f.has(isUpdated) && !s.terms.Until.IsZero())
 }
 
 func (s *nodeState) addChoiceFacts(f *facts) {

@@ -27,6 +27,7 @@ type nodeState struct {
 	broken  bool      // the outdated pod is broken
 	stuck   bool      // the updated pod is broken, whatever the cause
 	failing bool      // the node is reached and its updated pod is broken or crashes, or that pod does not appear
+	refused bool      // the updated pod has FailedLabel
 	skipped Reason    // why the rules leave out the node; empty if they do not
 	recheck time.Time // when broken or failing changes by itself; zero means never
 }
@@ -46,7 +47,8 @@ func (in *Input) stateOf(n *Node, terms *Terms) nodeState {
 	s.turn = s.hasTurn()
 	s.reached = !terms.Exempt && s.isReached()
 	s.broken, s.stuck = s.isBroken(s.outdated), s.isBroken(s.updated)
-	s.failing = s.reached && (terms.Failed || s.stuck || s.crashes()) || s.isPodOverdue()
+	s.refused = s.hasVerdict(FailedLabel)
+	s.failing = s.refused || s.reached && (terms.Failed || s.stuck || s.crashes()) || s.isPodOverdue()
 	s.skipped = s.skipReason()
 	return s
 }
@@ -110,7 +112,7 @@ func (s *nodeState) works() bool { return s.Object != nil && s.outage == nil }
 
 // isComplete reports whether the update has succeeded on the node. A template that selects no node at all never succeeds.
 func (s *nodeState) isComplete() bool {
-	return s.works() && s.outdated == nil && pairOf(s.Pods).updated.available() || s.isVacated() && s.desired > 0
+	return s.works() && !s.refused && s.outdated == nil && pairOf(s.Pods).updated.available() || s.isVacated() && s.desired > 0
 }
 
 // takesPart reports whether the update is incomplete without the node.

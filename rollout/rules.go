@@ -20,6 +20,7 @@ type Rules struct {
 	Approval  *Approval     // if it is nil, stages need no approval
 	MaxFailed *FailureLimit // if it is nil, a failing node only uses the budget and keeps its stage open
 
+	Analysis       bool // a stage passes only if the pods of its members have PassedLabel
 	SkipDown       bool // leave out nodes that are down, unless the update has reached them
 	SkipIneligible bool // leave out nodes that would get no new pod, unless the update has reached them
 	KeepStable     bool // nodes keep the stable template until it is their turn; see StableRole
@@ -28,10 +29,10 @@ type Rules struct {
 	LimitDamage bool
 }
 
-// Stage is a canary or a wave. Later nodes wait until the update is complete on its members.
+// Stage is a canary, a step or a wave. Later nodes wait until the update is complete on its members.
 type Stage struct {
 	Selector labels.Selector    // selects the members by their labels; if it is nil, the stage chooses its members
-	Nodes    intstr.IntOrString // the number or percentage of members to choose
+	Nodes    intstr.IntOrString // the number or percentage of members to choose, including those of earlier such stages
 	Canary   bool               // the stage comes before all waves
 }
 
@@ -52,7 +53,8 @@ type FailureLimit struct {
 const DefaultDeadline = 5 * time.Minute
 
 func (r *Rules) isZero() bool {
-	return len(r.Stages) == 0 && r.Approval == nil && r.MaxFailed == nil && !r.SkipDown && !r.SkipIneligible && !r.KeepStable && !r.LimitDamage
+	return len(r.Stages) == 0 && r.Approval == nil && r.MaxFailed == nil && !r.SkipDown && !r.SkipIneligible && !r.KeepStable && !r.LimitDamage &&
+		!r.Analysis
 }
 
 func (r *Rules) and(o *Rules) Rules {
@@ -62,6 +64,7 @@ func (r *Rules) and(o *Rules) Rules {
 		Stages: stages, Approval: cmp.Or(r.Approval, o.Approval), MaxFailed: cmp.Or(r.MaxFailed, o.MaxFailed),
 		SkipDown: r.SkipDown || o.SkipDown, SkipIneligible: r.SkipIneligible || o.SkipIneligible,
 		KeepStable: r.KeepStable || o.KeepStable, LimitDamage: r.LimitDamage || o.LimitDamage,
+		Analysis: r.Analysis || o.Analysis,
 	}
 }
 

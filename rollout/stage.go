@@ -9,8 +9,19 @@ func (t *Totals) stagePhase(a *Attempt) Phase {
 		return Phase(CanariesLost)
 	case members >= needed && t.nodes[runsNewTemplate] == 0 && a.Record.Passed == 0:
 		return Phase(NoCanaryNodes)
-	case members < needed || !t.hasBaked() || t.nodes[isFailing] > 0 || len(a.Record.Failed) > 0:
+	case members < needed || t.nodes[isFailing] > 0 || len(a.Record.Failed) > 0:
 		return stage.phase()
+	}
+	return t.membersPhase(a)
+}
+
+// membersPhase is stagePhase for a stage that has all members, while no node fails.
+func (t *Totals) membersPhase(a *Attempt) Phase {
+	switch {
+	case !t.hasBaked() && t.nodes[isUnripe] == 0 && t.nodes[needsVerdict] > 0:
+		return AwaitingAnalysis
+	case !t.hasBaked():
+		return a.openStage().phase()
 	case !a.IsApproved(a.Rules.Approval):
 		return AwaitingApproval
 	}

@@ -22,6 +22,8 @@ const (
 	Updating         Phase = Phase(rollout.Updating)          // outdated pods are left, or updated pods are not available yet
 	CanaryIncomplete Phase = Phase(rollout.CanaryIncomplete)  // the canaries update, and the other nodes wait
 	AwaitingApproval Phase = Phase(rollout.AwaitingApproval)  // the canary is available; see policy.ApprovedAnnotation
+	AwaitingAnalysis Phase = Phase(rollout.AwaitingAnalysis)  // the open stage waits for rollout.PassedLabel
+	AnalysisFailed   Phase = Phase(rollout.AnalysisFailed)    // an updated pod has rollout.FailedLabel
 	PartitionReached Phase = Phase(rollout.PartitionReached)  // the rollout policy keeps the other outdated pods
 	Paused           Phase = Phase(policy.Paused)             // the rollout policy pauses the update
 	OutsideWindow    Phase = Phase(policy.OutsideWindow)      // the time window of the rollout policy is closed

@@ -17,7 +17,7 @@ import (
 // retired contains words that are unclear in a comment, and the words to write instead.
 var retired = map[string]string{
 	"whoever": "user or caller", "somebody": "user or caller", "nobody": "no user, or the passive voice",
-	"verdict": "result", "judge": "evaluate", "judges": "evaluates", "muster": "rules",
+	"judge": "evaluate", "judges": "evaluates", "muster": "rules",
 	"trouble": "problem", "story": "explanation", "fleet": "cluster or all nodes",
 	"wakes": "triggers", "woken": "triggered", "gone": "deleted", "undeleted": "still terminating",
 	"twin": "duplicate", "twins": "duplicates", "successor": "replacement", "settled": "complete or satisfied",

@@ -25,6 +25,9 @@ const (
 // Manual is the value of Spec.Approval with an effect.
 const Manual = "manual"
 
+// External is the value of Spec.Analysis with an effect.
+const External = "external"
+
 // Spec describes a policy in YAML. Percentages are of the nodes that should run a pod, and are rounded up. The zero value
 // changes nothing.
 //
@@ -44,6 +47,9 @@ type Spec struct {
 	KeepStable     bool                `json:"keepStable,omitempty"` // see KeepStable
 
 	CountCordonedNodes bool `json:"countCordonedNodes,omitempty"` // see CountCordoned
+
+	Steps    []intstr.IntOrString `json:"steps,omitempty"`    // after the canary and before the waves; see Steps
+	Analysis string               `json:"analysis,omitempty"` // empty or External; see Analysis
 
 	// WaveSelectors replaces Waves. Parse sets it if a wave has matchLabels or matchExpressions.
 	WaveSelectors []metav1.LabelSelector `json:"waveSelectors,omitempty"`
@@ -179,13 +185,19 @@ func (b *builder) addGroups(g *GroupSpec) {
 	}
 }
 
-// addOrder adds canary, waves, bakeTime and approval.
+// addOrder adds the stages, and what they wait for.
 func (b *builder) addOrder(s *Spec, approved string) {
 	if s.Canary != nil {
 		b.addCanary(s.Canary)
 	}
+	b.addSteps(s.Steps)
 	b.addWaves(s)
-	hasStages := s.Canary != nil || len(s.Waves)+len(s.WaveSelectors) > 0
+	hasStages := s.Canary != nil || len(s.Steps)+len(s.Waves)+len(s.WaveSelectors) > 0
+	if s.Analysis != "" {
+		b.check(s.Analysis == External, "analysis: must be %s", External)
+		b.check(hasStages, "analysis: has no effect without canary, steps or waves")
+		b.add(Analysis())
+	}
 	if s.BakeTime != nil {
 		b.check(s.BakeTime.Duration > 0, "bakeTime: must be a duration such as 10m")
 		b.check(hasStages, "bakeTime: has no effect without canary or waves")
@@ -196,6 +208,24 @@ func (b *builder) addOrder(s *Spec, approved string) {
 		b.check(hasStages, "approval: has no effect without canary or waves")
 		b.check(len(approved) <= maxApprovedBytes, "the annotation %s is longer than %d KiB; remove old approvals", ApprovedAnnotation, maxApprovedBytes>>10)
 		b.add(Approval(strings.Fields(strings.ReplaceAll(approved, ",", " "))...))
+	}
+}
+
+// maxSteps is enough for one step for each percent.
+const maxSteps = 100
+
+// addSteps compares only values of the same form, because the size of the cluster is unknown.
+func (b *builder) addSteps(steps []intstr.IntOrString) {
+	b.check(len(steps) <= maxSteps, "steps: must have at most %d entries", maxSteps)
+	last := map[intstr.Type]int{}
+	for i, step := range steps {
+		field := fmt.Sprintf("steps[%d]", i)
+		n := b.checkScaled(field, &step, 1)
+		b.check(n > last[step.Type], "%s: must be larger than the steps before it, because it includes their nodes", field)
+		last[step.Type] = n
+	}
+	if len(steps) > 0 {
+		b.add(Steps(steps...))
 	}
 }
 

@@ -40,6 +40,28 @@ func scaledCanary(nodes intstr.IntOrString) rollout.Policy {
 	})
 }
 
+// Steps updates the nodes in stages. Each value is the number or percentage of nodes that are updated at the end of its step.
+// The remaining nodes update last.
+func Steps(nodes ...intstr.IntOrString) rollout.Policy {
+	stages := make([]*rollout.Stage, len(nodes))
+	for i := range nodes {
+		stages[i] = &rollout.Stage{Nodes: nodes[i], Canary: true}
+	}
+	return staged(stages, func(p rollout.Progress) rollout.Pace {
+		for _, stage := range stages {
+			if n, _ := rollout.Scale(&stage.Nodes, 0, p.Desired); p.Complete < n {
+				return rollout.Pace{Canary: n}
+			}
+		}
+		return rollout.Pace{}
+	})
+}
+
+// Analysis makes each stage wait until its pods have [rollout.PassedLabel]. A pod with [rollout.FailedLabel] fails.
+func Analysis() rollout.Policy {
+	return rollout.Policy{Rules: rollout.Rules{Analysis: true, LimitDamage: true}}
+}
+
 // CanaryNodes updates the selected nodes first. The other nodes wait until the update is complete on these. If the selector
 // matches no node, or [SkipDown] leaves out all of them, the update does not start.
 func CanaryNodes(selector labels.Selector) rollout.Policy {
