@@ -1,6 +1,7 @@
 package daemonset
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"hash/fnv"
@@ -89,6 +90,7 @@ func (d *description) writes(p Plan) {
 	for _, x := range p.Deletes {
 		d.line("delete", x.Node, x.Pod.Name, string(x.Reason))
 	}
+	d.method(p)
 	for _, k := range p.Failures {
 		d.line("failure", k.Node, fmt.Sprintf("generation=%d", k.Generation))
 	}
@@ -98,6 +100,20 @@ func (d *description) writes(p Plan) {
 	d.line("status", describeStatus(p.Status))
 	for _, e := range p.Events {
 		d.line("event", e.Type, e.Reason, e.Note)
+	}
+}
+
+func (d *description) method(p Plan) {
+	for _, pull := range p.Pulls {
+		if pull.Pod != nil {
+			d.line("pull", append([]string{pull.Node}, imagesOf(&pull.Pod.Spec)...)...)
+		}
+	}
+	for _, r := range p.Requests {
+		d.line("request", r.Node, r.Pod.Name, cmp.Or(r.Token, "withdraw"))
+	}
+	for _, u := range p.Updates {
+		d.line("patch", u.Node, u.Pod.Name, string(u.Reason))
 	}
 }
 
@@ -123,6 +139,9 @@ func (d *description) nodes(nodes []NodeReport) {
 		}
 		if n.Exempt {
 			parts = append(parts, "exempt")
+		}
+		if n.Method != nil {
+			parts = append(parts, "method: "+n.Method.String())
 		}
 		for _, pod := range n.Pods {
 			parts = append(parts, describePod(pod))

@@ -30,8 +30,11 @@ type Plan struct {
 	Claims    []Claim                 `json:"claims,omitempty"`   // pods by name, then revisions by name
 	Relabels  []Relabel               `json:"relabels,omitempty"` // by pod name
 	Revisions []RevisionChange        `json:"revisions,omitempty"`
-	Creates   []PodCreate             `json:"creates,omitempty"`  // the most urgent first, then by rank and name of the node
-	Deletes   []PodDelete             `json:"deletes,omitempty"`  // likewise
+	Creates   []PodCreate             `json:"creates,omitempty"` // the most urgent first, then by rank and name of the node
+	Deletes   []PodDelete             `json:"deletes,omitempty"` // likewise
+	Pulls     []PodPull               `json:"pulls,omitempty"`   // only with a rollout.Method, as the next two
+	Requests  []GateRequest           `json:"requests,omitempty"`
+	Updates   []PodUpdate             `json:"updates,omitempty"`
 	Failures  []backoff.Key           `json:"failures,omitempty"` // failed pods that Deletes contains; each advances the backoff of its node
 	Rollback  *Rollback               `json:"rollback,omitempty"` // only if Options.Policy requests it
 	Status    *appsv1.DaemonSetStatus `json:"status,omitempty"`   // nil if the status is up to date
@@ -54,7 +57,7 @@ type Plan struct {
 // Empty reports whether there is nothing to apply. Callers must still plan again at NextChange.
 func (p Plan) Empty() bool {
 	return len(p.Claims) == 0 && len(p.Revisions) == 0 && len(p.Relabels) == 0 &&
-		len(p.Creates) == 0 && len(p.Deletes) == 0 && len(p.Failures) == 0 &&
+		len(p.Creates) == 0 && len(p.Deletes) == 0 && len(p.Failures) == 0 && len(p.Pulls)+len(p.Requests)+len(p.Updates) == 0 &&
 		p.Rollback == nil && p.Status == nil && len(p.Events) == 0
 }
 
@@ -110,6 +113,7 @@ type NodeReport struct {
 	Reason    Reason           `json:"reason,omitempty"` // of the change, or why the node waits
 	Until     time.Time        `json:"until,omitzero"`   // when the wait ends by itself; zero means that only a change in the cluster ends it
 	Exempt    bool             `json:"exempt,omitempty"` // Options.Policy leaves the node out of the update; see rollout.Terms
+	Method    *NodeMethod      `json:"method,omitempty"` // nil without a rollout.Method or an outdated pod
 }
 
 // PodReport contains what a plan reads of one pod.

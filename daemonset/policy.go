@@ -18,6 +18,7 @@ func (c *cluster) readPolicy() {
 	if c.options.Policy != nil {
 		policy, c.policyErr = c.options.Policy(c.ds.obj)
 	}
+	c.policyErr = cmp.Or(c.policyErr, c.ds.checkMethod(policy.Rules.Method))
 	if c.options.Steer {
 		policy.Rules.SkipIneligible, policy.Rules.LimitDamage = true, true
 		c.policyErr = cmp.Or(c.policyErr, c.ds.strategyErr)

@@ -61,6 +61,26 @@ const (
 	TooManyUnavailable Reason = Reason(rollout.TooManyUnavailable) // the policy allows no more unavailable nodes now
 )
 
+// The reasons that need a rollout.Method.
+const (
+	Pulling    Reason = "Pulling"                  // the outdated pod stays until the node has the new images
+	PullFailed Reason = Reason(rollout.PullFailed) // the node did not get the new images, so the outdated pod stays
+	PullEnded  Reason = "PullEnded"                // to delete a pull pod, which is no pod of the DaemonSet
+	GateClosed Reason = Reason(rollout.GateClosed) // the node has or gets a request, and another program must prepare it
+	GateHeld   Reason = "GateHeld"                 // the pod is updated, and the other program must remove the label of the gate
+	Patched    Reason = "Patched"                  // the plan changes the images of the outdated pod in place
+)
+
+// The reasons to replace a pod although the policy has inPlace. PodNotReady and Misscheduled are such reasons too.
+const (
+	NotOnlyImages     Reason = "NotOnlyImages"     // the templates differ in more than images and labels, or in no image
+	InitImageChanged  Reason = "InitImageChanged"  // a finished init container would not run again
+	ReadsChangedLabel Reason = "ReadsChangedLabel" // an environment variable comes from a label that changes
+	RevisionUnknown   Reason = "RevisionUnknown"   // the revision of the pod is missing, or a template has unknown fields
+	NeedsNewPod       Reason = "NeedsNewPod"       // the pod has readiness gates or a container that does not restart, or Options.CustomizePod is set
+	PodDiffers        Reason = "PodDiffers"        // the pod has other images than its revision, or reports no container IDs
+)
+
 // The reasons to create and delete no pods at all.
 const (
 	WritesPending     Reason = "WritesPending"     // the snapshot does not show earlier writes yet

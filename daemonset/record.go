@@ -171,7 +171,7 @@ func (c *cluster) oldestPod() *pod {
 	for p := range c.allPods() {
 		allUpdated = allUpdated && p.updated
 		if oldest == nil || cmp.Or(
-			p.obj.CreationTimestamp.Compare(oldest.obj.CreationTimestamp.Time),
+			rollout.UpdatedAt(p.obj).Compare(rollout.UpdatedAt(oldest.obj)),
 			order[hashOf(p.obj.Labels)]-order[hashOf(oldest.obj.Labels)],
 			cmp.Compare(p.obj.Name, oldest.obj.Name),
 		) < 0 {
@@ -207,7 +207,8 @@ func (c RevisionChange) OnlyRecord() bool { return slices.Equal(c.Reasons, []Rea
 // WithoutUpdate returns the part of the plan that is safe if the record cannot be written. No node starts to update, and no
 // revision changes, but missing pods are still created. The result shares memory with the plan.
 func (p Plan) WithoutUpdate() Plan {
-	p.Revisions, p.Rollback = nil, nil
+	p.Revisions, p.Rollback, p.Pulls, p.Updates = nil, nil, nil, nil
+	p.Requests = slices.DeleteFunc(slices.Clone(p.Requests), func(r GateRequest) bool { return r.Token != "" })
 	p.Deletes = slices.DeleteFunc(slices.Clone(p.Deletes), func(d PodDelete) bool { return startsUpdate(d.Reason) })
 	p.Creates = slices.DeleteFunc(slices.Clone(p.Creates), func(c PodCreate) bool { return startsUpdate(c.Reason) })
 	for i, c := range p.Creates {
@@ -229,6 +230,9 @@ func (p Plan) startingCreates() []string {
 		if startsUpdate(c.Reason) {
 			nodes = append(nodes, c.Node)
 		}
+	}
+	for _, pull := range p.Pulls {
+		nodes = append(nodes, pull.Node)
 	}
 	return nodes
 }

@@ -31,8 +31,10 @@ func (c *cluster) message(r *Rollout) (text string, stalled bool) {
 // nodesMessage names the nodes that keep the update from continuing. It never advises to delete a pod on a node that is down.
 // Such a node gets no new pod, and would leave the budget.
 func (c *cluster) nodesMessage(r *Rollout) string {
-	switch rules := &c.attempt.Rules; {
+	switch {
 	case r.Phase == rollout.Complete:
+	case r.FailedPulls > 0:
+		return "A pull of the new images fails, so the old pod stays. Check these nodes: " + someNames(r.NeedHelp) + ". "
 	case r.Phase == rollout.AnalysisFailed:
 		return "Check these nodes: " + someNames(r.NeedHelp) + ". "
 	case len(r.NeedHelp) > 0:
@@ -41,8 +43,19 @@ func (c *cluster) nodesMessage(r *Rollout) string {
 			return text + "Repair them. "
 		}
 		return text + "Repair them. Delete a pod to retry only if its node is ready. "
+	default:
+		return c.budgetMessage(r)
+	}
+	return ""
+}
+
+// budgetMessage says what can use the budget besides the replaced pods.
+func (c *cluster) budgetMessage(r *Rollout) string {
+	switch rules := &c.attempt.Rules; {
 	case r.Reason == rollout.BudgetExhausted && len(r.LeftOut) > 0 && !rules.SkipDown && !rules.SkipIneligible:
 		return "These nodes can use up the budget: " + someNames(r.LeftOut) + ". If they are down, repair them or set skipDownNodes. "
+	case r.Method.Gate != "":
+		return "Each node waits for the program behind the gate " + r.Method.Gate + ". If a node does not continue, check that program. "
 	case r.Reserved > 0 && r.Outdated > 0:
 		return "The rollout policy makes some nodes with an available pod use the budget, such as cordoned nodes. " +
 			"If the update waits for the budget, uncordon a node or raise the budget. "
@@ -69,6 +82,8 @@ func (c *cluster) stalledMessage(r *Rollout) string {
 	switch Reason(r.Phase) {
 	case Reason(rollout.TooManyFailed):
 		return c.failedMessage(r)
+	case PullFailed:
+		return "The pods with the label " + PullLabel + " show the cause. Correct it, or " + c.undo()
 	case Reason(rollout.AnalysisFailed):
 		return "An updated pod has failed the analysis. To continue, remove its label " + rollout.FailedLabel + ". To go back, " + c.undo()
 	case Reason(rollout.NoCanaryNodes):

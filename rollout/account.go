@@ -6,7 +6,7 @@ import (
 )
 
 // Phase says how far an update is. If the update waits for one of these reasons, the reason is the phase: CanaryIncomplete,
-// CanariesLost, NoCanaryNodes, PartitionReached, Paused, OutsideWindow and TooManyFailed.
+// CanariesLost, NoCanaryNodes, PartitionReached, Paused, OutsideWindow, PullFailed and TooManyFailed.
 type Phase string
 
 // The phases that are no reason of a node.
@@ -25,14 +25,17 @@ type Account struct {
 	WayBack bool   `json:"wayBack,omitempty"` // see Attempt.IsWayBack; also true once an update has made its revision stable
 	Stage   int    `json:"stage,omitempty"`   // the open stage, from 1; zero if none is open
 	Stages  int    `json:"stages,omitempty"`  // the number of stages
+	Method  Method `json:"method,omitzero"`
 
-	Members    int `json:"members,omitempty"`  // of the open stage
-	Baked      int `json:"baked,omitempty"`    // members on which the update is complete
-	Updated    int `json:"updated"`            // working nodes with an available updated pod
-	Incomplete int `json:"incomplete"`         // nodes for which the update waits
-	Outdated   int `json:"outdated"`           // nodes on which the update has not started
-	Failed     int `json:"failed,omitempty"`   // failing nodes, and those that the record remembers
-	Reserved   int `json:"reserved,omitempty"` // nodes that use the budget only because of Terms.UsesBudget
+	Members     int `json:"members,omitempty"`     // of the open stage
+	Baked       int `json:"baked,omitempty"`       // members on which the update is complete
+	Updated     int `json:"updated"`               // working nodes with an available updated pod
+	Incomplete  int `json:"incomplete"`            // nodes for which the update waits
+	Outdated    int `json:"outdated"`              // nodes on which the update has not started
+	Failed      int `json:"failed,omitempty"`      // failing nodes, and those that the record remembers
+	Reserved    int `json:"reserved,omitempty"`    // nodes that use the budget only because of Terms.UsesBudget
+	Held        int `json:"held,omitempty"`        // see RequestLabel
+	FailedPulls int `json:"failedPulls,omitempty"` // nodes that did not get the new images
 	// NeedsRestart means that no new pod can clear a failed node, for example because it was removed.
 	NeedsRestart bool `json:"needsRestart,omitempty"`
 
@@ -47,6 +50,7 @@ func (t *Totals) Account(in *Input) Account {
 		Reason: t.firstWait(), WayBack: a.IsWayBack(), Stages: len(a.Rules.Stages),
 		Members: t.nodes[isMember], Baked: t.nodes[isBaked], Updated: t.nodes[isUpdated], Incomplete: t.nodes[isIncomplete],
 		Outdated: t.progress.Outdated, Failed: len(a.Record.Failed) + t.nodes[failsNewly], Reserved: t.reserved,
+		Held: t.nodes[isHeld], FailedPulls: t.nodes[isPullFailed], Method: a.Rules.Method,
 		NeedsRestart: t.nodes[canRetry] < len(a.Record.Failed), LeftOut: t.leftOut.sorted(), NeedHelp: t.needHelp.sorted(),
 	}
 	if a.openStage() != nil {
@@ -81,6 +85,8 @@ func (t *Totals) phase(a *Attempt, wait Reason) Phase {
 		return Phase(TooManyFailed)
 	case t.nodes[isRefused] > 0:
 		return AnalysisFailed
+	case t.nodes[isPullFailed] > 0:
+		return Phase(PullFailed)
 	case wait == PartitionReached && t.selected == 0 && t.nodes[isDisrupted] == 0:
 		return Phase(wait)
 	case a.openStage() != nil && t.progress.Outdated > 0:

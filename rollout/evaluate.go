@@ -47,11 +47,12 @@ const (
 
 	// The following limits need an Attempt.
 
-	LimitMissing // the partition; see Node.Missing
-	LimitRepair  // the partition, because the pod can be the cause of a problem
-	LimitReached // the budget that reached nodes leave, because the pod is only briefly unready
-	LimitEarly   // as LimitTurn, but one broken pod updates if the open stage needs its share of the budget
-	LimitTurn    // no node takes the step, because an earlier stage is open
+	LimitMissing   // the partition; see Node.Missing
+	LimitRepair    // the partition, because the pod can be the cause of a problem
+	LimitReached   // the budget that reached nodes leave, because the pod is only briefly unready
+	LimitEarly     // as LimitTurn, but one broken pod updates if the open stage needs its share of the budget
+	LimitTurn      // no node takes the step, because an earlier stage is open
+	LimitRequested // as LimitReserved, but no partition or pause, because the gate of the node is open
 
 	LimitReserved // the budget without the nodes of Terms.UsesBudget, because the node is one of them; it needs no Attempt
 
@@ -216,6 +217,16 @@ func (u *NodeUpdate) Recheck() time.Time {
 	}
 	return u.policy.recheck
 }
+
+// HasFailedPull reports whether Node.Pull has an error, or has passed the deadline of Rules.MaxFailed.
+func (u *NodeUpdate) HasFailedPull() bool { return u.has(isPullFailed) }
+
+// IsEarly reports whether a step that the node takes replaces a broken pod before its turn; see Record.Early.
+func (u *NodeUpdate) IsEarly() bool {
+	return u.Limit == LimitEarly || u.IsHeld() && u.has(isBeforeTurn)
+}
+
+func (u *NodeUpdate) has(f fact) bool { return u.policy != nil && u.policy.facts.has(f) }
 
 func (u *NodeUpdate) needsBudget() bool {
 	return u.Limit == LimitBudget || u.Limit == LimitInPlace || u.Limit == LimitSurplus || u.Limit == LimitReserved

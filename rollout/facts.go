@@ -14,11 +14,14 @@ const (
 	isIncomplete             // the update waits for the node
 	isLeftOut                // the update is not complete on the node, and does not wait for it
 	isReached                // see nodeState.reached
-	isDisrupted              // the node is reached and not complete
+	isDisrupted              // the node is reached and not complete, or has a request
 	isBroken                 // see nodeState.broken
 	isFailing                // see nodeState.failing
 	isWithoutPod             // see nodeState.isWithoutPod
 	isRefused                // see nodeState.refused
+	isHeld                   // see nodeState.held
+	isPullFailed             // see nodeState.pullFailed
+	isBeforeTurn             // the stages do not let the node update
 	needsHelp                // the update waits for the node, which fails, is down, has a broken updated pod or gets no pod
 
 	// Facts about the record.
@@ -65,6 +68,10 @@ func (s *nodeState) facts() facts {
 	f.set(isReached, s.reached)
 	f.set(isDisrupted, s.reached && !complete && !s.lacksFirstPod())
 	f.set(isEarly, inSet(s.attempt.Record.Early, s.digest) && s.updated == nil && s.outdated == nil)
+	f.set(isHeld, s.held)
+	f.set(isDisrupted, s.requested)
+	f.set(isPullFailed, s.pullFailed)
+	f.set(isBeforeTurn, !s.turn)
 	s.addFailureFacts(&f)
 	if stage := s.attempt.openStage(); stage != nil {
 		s.addStageFacts(&f, stage)
@@ -93,7 +100,7 @@ func (s *nodeState) addFailureFacts(f *facts) {
 	f.set(isFailing, s.failing)
 	f.set(needsHelp, failed || s.keepsFailingPod() || f.has(isIncomplete) && (s.outage != nil || !s.Eligible))
 	f.set(failsNewly, s.failing && !failed)
-	f.set(isRecovered, failed && f.has(isUpdated) && !s.failing)
+	f.set(isRecovered, failed && (f.has(isUpdated) || PullStateOf(s.Pull) == PullDone) && !s.failing)
 	f.set(canRetry, failed && s.Object != nil && s.outdated == nil)
 }
 
@@ -117,7 +124,7 @@ func (s *nodeState) addMemberFacts(f *facts, stage *Stage) {
 	baked := ripe && !s.lacksVerdict()
 	joinedUpdated := stage.Selector != nil && f.has(isNew) && s.outdated == nil
 	f.set(isMember, true)
-	f.set(isUnstarted, !s.reached)
+	f.set(isUnstarted, !s.reached && !s.requested)
 	f.set(runsNewTemplate, s.Role != OnlyStable)
 	f.set(isBaked, baked)
 	f.set(isAwaited, !baked && !joinedUpdated && !s.isVacated())
@@ -129,7 +136,7 @@ func (s *nodeState) addMemberFacts(f *facts, stage *Stage) {
 func (s *nodeState) addChoiceFacts(f *facts) {
 	// A node that only loses its pod is no test of the new template.
 	needed := s.takesPart() && (s.Role != OnlyStable || s.desired == 0)
-	fit := needed && (s.reached || s.canStart())
+	fit := needed && (s.reached || s.requested || s.canStart())
 	f.set(isChosen, s.chosen)
 	f.set(isNeeded, needed)
 	f.set(isSpare, fit && !s.chosen)

@@ -7,10 +7,12 @@ import (
 )
 
 // ReadyChanged returns when the pod became ready or not ready. Without a Ready condition, it is the creation time.
+// A [Patch] and the start of its containers count as such a change.
 func ReadyChanged(pod *corev1.Pod) time.Time {
 	for i := range pod.Status.Conditions {
 		if c := &pod.Status.Conditions[i]; c.Type == corev1.PodReady {
-			return c.LastTransitionTime.Time
+			since, _ := afterPatch(pod, c.LastTransitionTime.Time)
+			return since
 		}
 	}
 	return pod.CreationTimestamp.Time
@@ -38,15 +40,18 @@ func recoveredAt(pod *corev1.Pod, deadline time.Duration) time.Time {
 
 // containerProblems returns the most restarts of one container, and whether a container waits because of an error.
 func containerProblems(pod *corev1.Pod) (restarts int32, cannotStart bool) {
+	patch := PatchOf(pod)
 	for _, containers := range [...][]corev1.ContainerStatus{pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses} {
 		for i := range containers {
-			restarts = max(restarts, containers[i].RestartCount)
-			if w := containers[i].State.Waiting; w != nil && w.Reason != "" && w.Reason != "ContainerCreating" && w.Reason != "PodInitializing" {
-				cannotStart = true
-			}
+			restarts = max(restarts, patch.Restarts(&containers[i]))
+			cannotStart = cannotStart || isError(containers[i].State.Waiting)
 		}
 	}
 	return restarts, cannotStart
+}
+
+func isError(w *corev1.ContainerStateWaiting) bool {
+	return w != nil && w.Reason != "" && w.Reason != "ContainerCreating" && w.Reason != "PodInitializing"
 }
 
 // Outage returns the Ready condition of a node that is down. It returns nil if the node is ready, is nil or has no such condition.
@@ -64,7 +69,7 @@ func Outage(node *corev1.Node) *corev1.NodeCondition {
 
 // ChangedBy reports whether an update had created or deleted the pod by the given time.
 func (p Pod) ChangedBy(t time.Time) bool {
-	if p.Updated && !p.Object.CreationTimestamp.After(t) {
+	if p.Updated && !UpdatedAt(p.Object).After(t) {
 		return true
 	}
 	if !p.Terminating {

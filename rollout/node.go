@@ -30,6 +30,8 @@ type Node struct {
 	Missing bool
 	// Role says which templates select the node, if Rules.KeepStable applies. The node is eligible if one of them does.
 	Role StableRole
+	// Pull is the pod that pulls the new images for the outdated pod; nil if there is none. See Method.PrePull.
+	Pull *corev1.Pod
 }
 
 // StableRole compares where the current template and the stable one run.
@@ -84,17 +86,20 @@ const (
 // which the pod becomes available. Otherwise availableAt is zero.
 //
 // If the Ready condition has no time and minReadySeconds is set, the pod never becomes available, as in
-// Kubernetes v1.37.2. Then availableAt is zero, too.
+// Kubernetes v1.37.2. Then availableAt is zero, too. After a [Patch], only the new containers count.
 func HealthOf(pod *corev1.Pod, minReadySeconds int32, now time.Time) (health Health, availableAt time.Time) {
 	isReady := func(c corev1.PodCondition) bool { return c.Type == corev1.PodReady }
 	i := slices.IndexFunc(pod.Status.Conditions, isReady)
 	if i < 0 || pod.Status.Conditions[i].Status != corev1.ConditionTrue {
 		return NotReady, time.Time{}
 	}
+	since, finished := afterPatch(pod, pod.Status.Conditions[i].LastTransitionTime.Time)
+	if !finished {
+		return NotReady, time.Time{}
+	}
 	if minReadySeconds == 0 {
 		return Available, time.Time{}
 	}
-	since := pod.Status.Conditions[i].LastTransitionTime.Time
 	if since.IsZero() {
 		return Ready, time.Time{}
 	}

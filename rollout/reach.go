@@ -26,10 +26,14 @@ type nodeState struct {
 	reached bool      // the attempt can be the cause of a problem on the node
 	broken  bool      // the outdated pod is broken
 	stuck   bool      // the updated pod is broken, whatever the cause
-	failing bool      // the node is reached and its updated pod is broken or crashes, or that pod does not appear
+	failing bool      // the attempt fails on the node; see fails
 	refused bool      // the updated pod has FailedLabel
 	skipped Reason    // why the rules leave out the node; empty if they do not
 	recheck time.Time // when broken or failing changes by itself; zero means never
+
+	held       bool // see RequestLabel
+	requested  bool // see Attempt.IsRequested; it counts as the start of the update
+	pullFailed bool
 }
 
 func (in *Input) stateOf(n *Node, terms *Terms) nodeState {
@@ -44,13 +48,18 @@ func (in *Input) stateOf(n *Node, terms *Terms) nodeState {
 		}
 	}
 	s.chosen = inSet(s.attempt.Record.Chosen, s.digest)
+	s.readGate()
 	s.turn = s.hasTurn()
 	s.reached = !terms.Exempt && s.isReached()
 	s.broken, s.stuck = s.isBroken(s.outdated), s.isBroken(s.updated)
-	s.refused = s.hasVerdict(FailedLabel)
-	s.failing = s.refused || s.reached && (terms.Failed || s.stuck || s.crashes()) || s.isPodOverdue()
+	s.refused, s.pullFailed = s.hasVerdict(FailedLabel), s.hasFailedPull()
+	s.failing = s.fails()
 	s.skipped = s.skipReason()
 	return s
+}
+
+func (s *nodeState) fails() bool {
+	return s.reached && (s.terms.Failed || s.stuck || s.crashes()) || s.refused || s.pullFailed || s.isPodOverdue()
 }
 
 // hasTurn reports whether the node belongs to the open stage or a passed one.
@@ -75,7 +84,7 @@ func (s *nodeState) isReached() bool {
 	case s.downBefore(), s.waitsToBeAdded(), !s.chosen && s.downUntouched():
 		return false
 	case s.updated != nil:
-		return !s.attempt.IsWayBack() || !s.updated.Object.CreationTimestamp.Time.Before(s.attempt.Record.Started)
+		return !s.attempt.IsWayBack() || !UpdatedAt(s.updated.Object).Before(s.attempt.Record.Started)
 	case s.outdated != nil:
 		return false
 	}
@@ -112,7 +121,7 @@ func (s *nodeState) works() bool { return s.Object != nil && s.outage == nil }
 
 // isComplete reports whether the update has succeeded on the node. A template that selects no node at all never succeeds.
 func (s *nodeState) isComplete() bool {
-	return s.works() && !s.refused && s.outdated == nil && pairOf(s.Pods).updated.available() || s.isVacated() && s.desired > 0
+	return s.works() && !s.refused && !s.held && s.outdated == nil && pairOf(s.Pods).updated.available() || s.isVacated() && s.desired > 0
 }
 
 // takesPart reports whether the update is incomplete without the node.
@@ -157,7 +166,7 @@ func (s *nodeState) skipReason() Reason {
 	case s.reached || s.Object == nil || !s.Eligible && len(s.Pods) == 0:
 	case rules.SkipIneligible && !s.Eligible:
 		return Misscheduled
-	case rules.SkipDown && s.outage != nil:
+	case rules.SkipDown && s.outage != nil && !s.held: // a gate can restart the node
 		return NodeDown
 	}
 	return ""

@@ -65,6 +65,10 @@ const (
 	CanariesLost Reason = "CanariesLost"
 	// TooManyFailed means that as many nodes have failed as Rules.MaxFailed allows.
 	TooManyFailed Reason = "TooManyFailed"
+	// GateClosed means that the node has a request, and its gate has not answered with the token. See RequestLabel.
+	GateClosed Reason = "GateClosed"
+	// PullFailed means that the node did not get the new images, so its outdated pod stays. See Method.PrePull.
+	PullFailed Reason = "PullFailed"
 	// ShuttingDown means that the node is shutting down. It needs no policy.
 	ShuttingDown Reason = "ShuttingDown"
 )

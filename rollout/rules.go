@@ -19,6 +19,7 @@ type Rules struct {
 	Stages    []*Stage      // in the order in which they update; all other nodes update last
 	Approval  *Approval     // if it is nil, stages need no approval
 	MaxFailed *FailureLimit // if it is nil, a failing node only uses the budget and keeps its stage open
+	Method    Method
 
 	Analysis       bool // a stage passes only if the pods of its members have PassedLabel
 	SkipDown       bool // leave out nodes that are down, unless the update has reached them
@@ -54,7 +55,7 @@ const DefaultDeadline = 5 * time.Minute
 
 func (r *Rules) isZero() bool {
 	return len(r.Stages) == 0 && r.Approval == nil && r.MaxFailed == nil && !r.SkipDown && !r.SkipIneligible && !r.KeepStable && !r.LimitDamage &&
-		!r.Analysis
+		!r.Analysis && r.Method == Method{}
 }
 
 func (r *Rules) and(o *Rules) Rules {
@@ -64,7 +65,7 @@ func (r *Rules) and(o *Rules) Rules {
 		Stages: stages, Approval: cmp.Or(r.Approval, o.Approval), MaxFailed: cmp.Or(r.MaxFailed, o.MaxFailed),
 		SkipDown: r.SkipDown || o.SkipDown, SkipIneligible: r.SkipIneligible || o.SkipIneligible,
 		KeepStable: r.KeepStable || o.KeepStable, LimitDamage: r.LimitDamage || o.LimitDamage,
-		Analysis: r.Analysis || o.Analysis,
+		Analysis: r.Analysis || o.Analysis, Method: r.Method.and(o.Method),
 	}
 }
 

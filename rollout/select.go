@@ -12,10 +12,11 @@ func (t *Totals) Select(in *Input) int {
 		return b.incomplete == 0 && b.unavailable == 0 && b.steps == [numLimits]int{}
 	})
 	t.readPace(in)
-	t.selected = 0
+	t.selected, t.gates = 0, stricter(max(in.budget(), 1), t.pace.Budget)-t.nodes[isHeld]
 	s := t.newSelection(in)
 	for _, b := range t.buckets {
 		t.allow(b, LimitMissing, t.rankQuota(&s, b))
+		t.allow(b, LimitRequested, s.forReserved.group(b.group), &s.forReserved.all)
 	}
 	for _, b := range t.buckets {
 		t.allowSteps(&s, b)
@@ -92,7 +93,7 @@ func (t *Totals) newSelection(in *Input) selection {
 	if in.Budget.MaxSurge > 0 && t.pace.Budget > 0 && t.progress.Unavailable >= t.pace.Budget { // maxSurge can be full too
 		s.remaining.all.reason = TooManyUnavailable
 	}
-	if t.reserved > 0 {
+	if t.reserved+t.nodes[isHeld] > 0 {
 		s.forReserved = t.budgetOf(in.budget()-t.usesBudget+t.reserved, t.unavailable-t.reserved, func(b *bucket) int { return b.unavailable - b.reserved })
 	}
 	if slices.ContainsFunc(t.buckets, func(b *bucket) bool { return b.steps[LimitReached] > 0 }) {

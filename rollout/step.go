@@ -19,6 +19,9 @@ func (in *Input) applyAttempt(n *Node, u *NodeUpdate, result *policyResult) {
 	if result.eligible {
 		result.progress = progressOf(n.Pods, s.terms)
 	}
+	if s.requested {
+		result.progress.Outdated = 0
+	}
 	s.countDamage(u, &result.progress)
 }
 
@@ -44,19 +47,29 @@ func (s *nodeState) countDamage(u *NodeUpdate, p *Progress) {
 func (s *nodeState) restrict(u *NodeUpdate) {
 	switch {
 	case !u.starts():
+	case s.requested:
+		s.restrictRequested(u)
 	case s.terms.Wait != "":
 		u.wait(s.terms.Wait)
 	case s.needsRepair():
 		u.Limit = LimitRepair
 	case s.skipped != "" && !s.endsRepair():
 		u.wait(s.skipped)
-	case !s.turn && s.broken && !s.unreachable() && !s.Missing:
-		u.Limit = LimitEarly
 	case !s.turn:
-		u.Limit = LimitTurn
+		u.Limit = s.limitBeforeTurn()
 	case u.Limit == LimitPolicy:
 		s.restrictUnavailable(u)
 	}
+}
+
+func (s *nodeState) limitBeforeTurn() Limit {
+	switch {
+	case !s.broken || s.unreachable() || s.Missing:
+		return LimitTurn
+	case s.held: // its gate waits for a working pod, and no other node may get a request
+		return LimitPolicy
+	}
+	return LimitEarly
 }
 
 // restrictUnavailable limits the replacement of a pod that is not available. Only a broken pod has nothing to lose.

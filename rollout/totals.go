@@ -24,6 +24,7 @@ type Totals struct {
 
 	// Select sets these fields.
 	selected   int // its result
+	gates      int // how many more nodes can be held
 	pace       Pace
 	keepReason Reason // why ineligible nodes keep their outdated pods; empty if they lose them
 }
@@ -113,5 +114,5 @@ func (t *Totals) bucketOf(u *NodeUpdate) *bucket {
 
 // leavesIneligible reports whether the step deletes a pod from an ineligible node, and the policy can prevent that.
 func (u *NodeUpdate) leavesIneligible() bool {
-	return u.policy != nil && !u.policy.eligible && u.Limit != LimitNone && u.Limit != LimitRepair
+	return u.policy != nil && !u.policy.eligible && u.Limit != LimitNone && u.Limit != LimitRepair && u.Limit != LimitRequested
 }

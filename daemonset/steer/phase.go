@@ -29,6 +29,7 @@ const (
 	OutsideWindow    Phase = Phase(policy.OutsideWindow)      // the time window of the rollout policy is closed
 	TooManyFailed    Phase = Phase(policy.TooManyFailed)      // the rollout policy stops the update, because updated pods fail
 	NoCanaryNodes    Phase = Phase(policy.NoCanaryNodes)      // no eligible node has the labels of the canary
+	PullFailed       Phase = Phase(rollout.PullFailed)        // a node did not get the new images
 	CanariesLost     Phase = Phase(rollout.CanariesLost)      // too many canary nodes were removed
 	NoEligibleNodes  Phase = Phase(daemonset.NoEligibleNodes) // the new template selects no node
 )

@@ -44,6 +44,7 @@ func Preview(s daemonset.Snapshot, o daemonset.Options) (daemonset.Plan, error) 
 	if stalled := condition.Of(s.Objects.DaemonSet, Stalled); stalled.Reason == string(OtherProgram) && steering.Rollout != nil {
 		r := steering.Rollout
 		r.Phase, r.Stalled, r.Message, steering.Deletes = rollout.Phase(OtherProgram), true, stalled.Message, nil
+		steering.Pulls, steering.Requests, steering.Updates = nil, nil, nil
 	}
 	return Combine(plan, steering), nil
 }
@@ -53,6 +54,7 @@ func Preview(s daemonset.Snapshot, o daemonset.Options) (daemonset.Plan, error) 
 func Combine(controller, steering daemonset.Plan) daemonset.Plan {
 	plan := controller
 	plan.Revisions, plan.Warnings, plan.Rollout = steering.Revisions, steering.Warnings, steering.Rollout
+	plan.Pulls, plan.Requests, plan.Updates = steering.Pulls, steering.Requests, steering.Updates
 	if next := steering.NextChange; !next.IsZero() && (plan.NextChange.IsZero() || next.Before(plan.NextChange)) {
 		plan.NextChange = next
 	}
@@ -68,7 +70,7 @@ func Combine(controller, steering daemonset.Plan) daemonset.Plan {
 		if !ok { // the plan of a Planner has no reports
 			continue
 		}
-		if n.Exempt = report.Exempt; n.Reason == daemonset.UpdateOnDelete {
+		if n.Exempt, n.Method = report.Exempt, report.Method; n.Reason == daemonset.UpdateOnDelete || n.Reason == "" && report.Reason == daemonset.GateHeld {
 			n.Reason, n.Until = report.Reason, report.Until
 		}
 	}

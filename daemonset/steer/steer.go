@@ -68,7 +68,7 @@ func Decide(ds *appsv1.DaemonSet, plan daemonset.Plan, now time.Time, o Options)
 	if problem := problemOf(ds, &plan, &o); problem != "" {
 		d.stop(problem, ds, o.Program, now)
 	} else {
-		d.Plan.Deletes = plan.Deletes
+		d.Plan.Deletes, d.Plan.Pulls, d.Plan.Requests, d.Plan.Updates = plan.Deletes, plan.Pulls, plan.Requests, plan.Updates
 		if i := slices.IndexFunc(plan.Revisions, daemonset.RevisionChange.OnlyRecord); i >= 0 {
 			d.Plan.Revisions = []daemonset.RevisionChange{plan.Revisions[i]}
 		}

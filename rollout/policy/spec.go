@@ -50,6 +50,9 @@ type Spec struct {
 
 	Steps    []intstr.IntOrString `json:"steps,omitempty"`    // after the canary and before the waves; see Steps
 	Analysis string               `json:"analysis,omitempty"` // empty or External; see Analysis
+	PrePull  bool                 `json:"prePull,omitempty"`  // see PrePull
+	Gate     string               `json:"gate,omitempty"`     // the key of a node label; see Gate
+	InPlace  bool                 `json:"inPlace,omitempty"`  // see InPlace
 
 	// WaveSelectors replaces Waves. Parse sets it if a wave has matchLabels or matchExpressions.
 	WaveSelectors []metav1.LabelSelector `json:"waveSelectors,omitempty"`
@@ -110,6 +113,7 @@ func (s Spec) Policy(ds *appsv1.DaemonSet) (rollout.Policy, error) {
 	var b builder
 	b.addPause(ds)
 	b.addSwitches(&s)
+	b.addMethod(&s)
 	b.addScaled("partition", s.Partition, 0, Partition)
 	b.addScaled("maxUnavailable", s.MaxUnavailable, 1, MaxUnavailable)
 	if s.PerGroup != nil {

@@ -1,0 +1,77 @@
+package rollout
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+)
+
+const (
+	// RequestLabel on an outdated pod asks another program to prepare the node. Its value is a token. The program sets the node
+	// label Method.Gate to GateWorking, and then to the token. After the update, it checks the new pod and removes the node label.
+	// A node with a request or with that label is held: it uses the budget, and its update is not complete.
+	RequestLabel = "daemonplan.dev/update-request"
+	// RequestTimeAnnotation contains the time of the request, in RFC 3339.
+	RequestTimeAnnotation = "daemonplan.dev/update-requested-at"
+	// GateWorking is the usual value of a gate that is still closed.
+	GateWorking = "working"
+)
+
+// Token returns the value of RequestLabel for a pod. It contains the resource version, so that an old answer never fits.
+func (a *Attempt) Token(pod *corev1.Pod) string {
+	return a.tokenPrefix() + cmp.Or(pod.ResourceVersion, "0")
+}
+
+func (a *Attempt) tokenPrefix() string {
+	return fmt.Sprintf("%.16s-%d-", a.Hashes[0], a.Record.Attempt)
+}
+
+// IsRequested reports whether an outdated pod has a request that still applies. Another attempt, a removed gate and too many
+// failed nodes end it. The result is false for a nil Attempt.
+func (a *Attempt) IsRequested(pod *corev1.Pod) bool {
+	if a == nil || a.Rules.Method.Gate == "" || len(a.Record.Failed) > 0 {
+		return false
+	}
+	token, ok := pod.Labels[RequestLabel]
+	return ok && strings.HasPrefix(token, a.tokenPrefix())
+}
+
+// readGate sets held and requested.
+func (s *nodeState) readGate() {
+	key := s.attempt.Rules.Method.Gate
+	if key == "" || s.Object == nil {
+		return
+	}
+	_, answered := s.Object.Labels[key]
+	s.held = answered || slices.ContainsFunc(s.Pods, func(p Pod) bool { return p.Object.Labels[RequestLabel] != "" })
+	s.requested = s.outdated != nil && s.attempt.IsRequested(s.outdated.Object)
+	s.terms.UsesBudget = s.terms.UsesBudget || s.held
+}
+
+// restrictRequested lets a node finish whatever the stage or pause, once its gate is open. The budget still holds.
+func (s *nodeState) restrictRequested(u *NodeUpdate) {
+	switch {
+	case s.Object.Labels[s.attempt.Rules.Method.Gate] != s.outdated.Object.Labels[RequestLabel]:
+		u.wait(GateClosed)
+	case u.Limit == LimitBudget && !s.terms.Exempt:
+		u.Limit = LimitRequested
+	default:
+		u.Limit = LimitNone
+	}
+}
+
+// IsHeld reports whether the node has a request, or the label of the gate.
+func (u *NodeUpdate) IsHeld() bool { return u.has(isHeld) }
+
+// TakeGate reports whether a node can get a request now, and counts it. Even if all pods are broken, the budget limits the held
+// nodes, because a gate can drain them. Callers call it after Take.
+func (t *Totals) TakeGate(u *NodeUpdate) bool {
+	if u.IsHeld() {
+		return true
+	}
+	t.gates--
+	return t.gates >= 0
+}

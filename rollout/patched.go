@@ -1,0 +1,99 @@
+package rollout
+
+import (
+	"encoding/json"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+)
+
+// PatchAnnotation contains the [Patch] of a pod in JSON.
+const PatchAnnotation = "daemonplan.dev/patched"
+
+// maxPatchBytes is enough for several hundred containers.
+const maxPatchBytes = 64 << 10
+
+// Patch records the last update in place of a pod. The kubelet stops a container before it pulls the new image, and meanwhile
+// reports the old container as ready. Only a new container ID shows that the update has happened.
+type Patch struct {
+	Time       time.Time          `json:"time"`
+	Containers []PatchedContainer `json:"containers"`
+}
+
+// PatchedContainer is the state of a container before a [Patch].
+type PatchedContainer struct {
+	Name     string `json:"name"`
+	ID       string `json:"id,omitempty"` // empty if the image stays
+	Restarts int32  `json:"restarts,omitempty"`
+}
+
+// PatchOf returns the patch of a pod. It is nil if there is none, or if the annotation is unreadable.
+func PatchOf(pod *corev1.Pod) *Patch {
+	if pod.Generation == 1 { // the spec has never changed, so most pods need no lookup
+		return nil
+	}
+	text, ok := pod.Annotations[PatchAnnotation]
+	if !ok || len(text) > maxPatchBytes {
+		return nil
+	}
+	var p Patch
+	if json.Unmarshal([]byte(text), &p) != nil {
+		return nil
+	}
+	return &p
+}
+
+// Started returns when the last new container of the pod started. It returns false while one of them does not run or is not ready.
+// The time is then that of the patch.
+func (p *Patch) Started(pod *corev1.Pod) (time.Time, bool) {
+	at, statuses := p.Time, slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses)
+	for _, old := range p.Containers {
+		if old.ID == "" {
+			continue
+		}
+		i := slices.IndexFunc(statuses, func(c corev1.ContainerStatus) bool { return c.Name == old.Name })
+		if i < 0 || statuses[i].ContainerID == old.ID || statuses[i].State.Running == nil || !statuses[i].Ready {
+			return p.Time, false
+		}
+		at = later(at, statuses[i].State.Running.StartedAt.Time)
+	}
+	return at, true
+}
+
+// Restarts returns the restarts of a container since the patch, without the planned one. For a nil Patch, all restarts count.
+func (p *Patch) Restarts(c *corev1.ContainerStatus) int32 {
+	if p != nil {
+		for _, old := range p.Containers {
+			if old.Name == c.Name {
+				return max(0, c.RestartCount-old.Restarts-int32(toInt(old.ID != "")))
+			}
+		}
+	}
+	return c.RestartCount
+}
+
+// UpdatedAt returns when a pod got its revision: the time of its patch, or else of its creation.
+func UpdatedAt(pod *corev1.Pod) time.Time {
+	if p := PatchOf(pod); p != nil {
+		return p.Time
+	}
+	return pod.CreationTimestamp.Time
+}
+
+// afterPatch corrects a time of the Ready condition for an update in place. It returns false while that update is not finished.
+func afterPatch(pod *corev1.Pod, since time.Time) (time.Time, bool) {
+	p := PatchOf(pod)
+	if p == nil {
+		return since, true
+	}
+	started, ok := p.Started(pod)
+	return later(since, started), ok
+}
+
+func later(a, b time.Time) time.Time {
+	if b.After(a) {
+		return b
+	}
+	return a
+}
