@@ -29,6 +29,15 @@ type ClusterAPI interface {
 	Writer
 }
 
+// PodUpdater is an optional part of a [ClusterAPI], for policies with inPlace. Without it, the Driver deletes the pod instead.
+// A type that wraps a ClusterAPI must pass this method on.
+type PodUpdater interface {
+	// UpdatePod applies a strategic merge patch to the images and metadata of the pod, and returns the pod as stored. It merges
+	// containers by name. The patch contains the UID and the resource version, and the rules of [Writer] apply.
+	// After an Invalid error, the Driver deletes the pod.
+	UpdatePod(ctx context.Context, pod daemonset.Ref, strategicPatch []byte) (*corev1.Pod, error)
+}
+
 // Reader reads the objects that a plan needs.
 //
 // A read of an object that does not exist returns a NotFound error.
@@ -55,6 +64,9 @@ type Reader interface {
 	// Every rollout policy needs the annotations and creation times of revisions. Policies read the creation time of nodes, and their
 	// Ready condition with its transition time. Policies read the deletion grace period of pods, and the restart counts and
 	// waiting states of all containers.
+	//
+	// Pull pods have an owner but no controller, so they count as orphans. For prePull and inPlace, pods need their readiness
+	// gates, and the name, image, container ID, image ID, readiness and state of each container.
 	//
 	// StoredTemplate should be set, and must then belong to the UID and generation of the returned DaemonSet. Without it, new
 	// pods can lack fields that are newer than k8s.io/api. [TemplateCache] supplies it, and Observe returns its errors.

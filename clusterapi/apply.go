@@ -27,7 +27,8 @@ var (
 // checks the UID of every object, and creates pods in growing batches. It does not check whether the plan itself
 // is right, for example whether it exceeds maxUnavailable.
 //
-// If the record of a rollout cannot be written, Apply continues with [daemonset.Plan.WithoutUpdate].
+// If the record of a rollout cannot be written, Apply continues with [daemonset.Plan.WithoutUpdate]. It does the same
+// while the outcome of a patch is unknown, but repeats that patch. A failed pull, request or update waits for up to a minute.
 //
 // If another plan was applied since the observation, or if another sync is running, Apply writes nothing and
 // returns a [PostponedError]. The error otherwise joins an [ApplyError] for each of the first ten failed writes.
@@ -41,7 +42,7 @@ func (d *Driver) Apply(ctx context.Context, o *Observation, plan daemonset.Plan)
 	defer d.end(o.state)
 	a := &applier{
 		Driver: d, state: o.state, key: o.key, daemonSet: o.daemonSet, plan: plan, now: o.memory.Now,
-		result: Result{Plan: plan}, revisions: map[string]string{},
+		result: Result{Plan: plan}, revisions: map[string]string{}, doubted: o.doubted,
 	}
 	a.run(ctx)
 
@@ -62,7 +63,7 @@ func checkPlan(plan daemonset.Plan) error {
 	if slices.ContainsFunc(plan.Deletes, func(d daemonset.PodDelete) bool { return d.Pod.UID == "" }) {
 		return errNoUID
 	}
-	return nil
+	return checkMethods(plan)
 }
 
 // beginApply locks the state of the DaemonSet, if the observation is still the basis of the next plan.
@@ -96,6 +97,7 @@ type applier struct {
 	plan      daemonset.Plan
 	now       time.Time
 	result    Result
+	doubted   map[daemonset.Ref]bool // see holdUpdate
 
 	stop      error             // why the following writes are skipped; nil if they are sent
 	skipped   error             // why writes were skipped, unless an earlier write is the reason
@@ -117,7 +119,9 @@ func (a *applier) run(ctx context.Context) {
 		a.applyCollision(ctx)
 		return
 	}
+	a.holdUpdate()
 	a.createPods(ctx)
+	a.applyMethods(ctx)
 	a.deletePods(ctx)
 	a.applyRollback(ctx)
 	conditions, events := a.report()

@@ -52,6 +52,9 @@ type Config struct {
 	Parallelism int              // number of parallel calls; zero means no limit, as in Kubernetes
 	Now         func() time.Time // nil means time.Now
 	Logger      *slog.Logger     // nil means no logs
+
+	// PermissionHint is added to the message about a forbidden pull, request or update in place. It can name a missing role.
+	PermissionHint string
 }
 
 // readsOtherPods reports whether plans depend on the pods of other owners.

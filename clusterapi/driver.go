@@ -106,6 +106,7 @@ type Observation struct {
 	daemonSet *appsv1.DaemonSet // that the last plan or snapshot contains
 	plans     int               // number of plans that were applied before
 	memory    daemonset.ControllerState
+	doubted   map[daemonset.Ref]bool // pods with a patch that the cache may hide
 }
 
 // Observe reads the cluster. If the DaemonSet does not exist or is not selected, the error wraps
@@ -131,7 +132,7 @@ func (d *Driver) Observe(ctx context.Context, key types.NamespacedName) (*Observ
 		d.forget(key)
 		return nil, fmt.Errorf("clusterapi: DaemonSet %s: %w", key, ErrNotFound)
 	}
-	return &Observation{driver: d, key: key, state: s, daemonSet: ds, plans: s.lock.applied, memory: daemonset.ControllerState{
+	return &Observation{driver: d, key: key, state: s, daemonSet: ds, plans: s.lock.applied, doubted: s.doubtedPods(now), memory: daemonset.ControllerState{
 		Backoff:   d.cfg.Backoff.View(ds.UID),
 		Suspended: d.suspensions.Get(key),
 		Now:       now,
@@ -261,6 +262,7 @@ func (d *Driver) planWith(o *Observation, options daemonset.Options) (daemonset.
 	o.daemonSet = o.state.planner.DaemonSet()
 	plan, err := o.state.planner.Plan(o.memory)
 	o.state.loaded = loaded && err == nil
+	o.state.reportRefusal(&plan)
 	return plan, err
 }
 

@@ -145,7 +145,7 @@ func (a *applier) chooseName(c daemonset.PodCreate, hash string) string {
 func (a *applier) deletePods(ctx context.Context) {
 	if reason := a.stopped(ctx); reason != nil {
 		for _, d := range a.plan.Deletes {
-			a.skip(Write{Verb: DeletePod, Node: d.Node, Ref: d.Pod}, reason)
+			a.skip(deleteWrite(d), reason)
 		}
 		return
 	}
@@ -157,9 +157,16 @@ func (a *applier) deletePods(ctx context.Context) {
 	a.recordPods(ctx, inParallel(a.cfg.Parallelism, a.plan.Deletes, func(d daemonset.PodDelete) Write { return a.deletePod(ctx, d) }))
 }
 
+func deleteWrite(d daemonset.PodDelete) Write {
+	if d.Reason == daemonset.PullEnded {
+		return Write{Verb: DeletePull, Node: d.Node, Ref: d.Pod}
+	}
+	return Write{Verb: DeletePod, Node: d.Node, Ref: d.Pod}
+}
+
 func (a *applier) deletePod(ctx context.Context, d daemonset.PodDelete) Write {
 	err := a.call(ctx, func(ctx context.Context) error { return a.cfg.API.DeletePod(ctx, d.Pod) })
-	w := Write{Verb: DeletePod, Node: d.Node, Ref: d.Pod}
+	w := deleteWrite(d)
 	switch {
 	case err == nil:
 		w.Outcome = Done
@@ -175,7 +182,7 @@ func (a *applier) deletePod(ctx context.Context, d daemonset.PodDelete) Write {
 	return w
 }
 
-// recordPods adds creates and deletes to the result, and publishes an event for each.
+// recordPods adds writes to pods to the result, and publishes an event for each.
 func (a *applier) recordPods(ctx context.Context, writes []Write) {
 	a.result.Writes = append(a.result.Writes, writes...)
 	for _, w := range writes {
@@ -185,18 +192,22 @@ func (a *applier) recordPods(ctx context.Context, writes []Write) {
 	}
 }
 
-// eventFor returns the event that users see for a create or delete. Its reason is the same as in Kubernetes.
+// eventFor returns the event that users see for a write to a pod. Creates and deletes have the same reasons as in Kubernetes.
 func eventFor(w Write) (event daemonset.Event, ok bool) {
-	success, failure, action := "SuccessfulCreate", "FailedCreate", "Created"
-	if w.Verb == DeletePod {
-		success, failure, action = "SuccessfulDelete", "FailedDelete", "Deleted"
-	}
+	words := map[Verb]struct{ success, failure, action string }{
+		CreatePod:  {"SuccessfulCreate", "FailedCreate", "Created"},
+		DeletePod:  {"SuccessfulDelete", "FailedDelete", "Deleted"},
+		CreatePull: {"Pulling", "FailedPull", "Created pull"},
+		DeletePull: {"PullEnded", "FailedDelete", "Deleted pull"},
+		SetRequest: {"SuccessfulPatch", "FailedPatch", "Changed the request of"},
+		UpdatePod:  {"SuccessfulPatch", "FailedPatch", "Patched"},
+	}[w.Verb]
 	switch w.Outcome {
 	case Done:
-		note := fmt.Sprintf("%s pod %s on node %s", action, w.Ref.Name, w.Node)
-		return daemonset.Event{Type: corev1.EventTypeNormal, Reason: success, Note: note}, true
+		note := fmt.Sprintf("%s pod %s on node %s", words.action, w.Ref.Name, w.Node)
+		return daemonset.Event{Type: corev1.EventTypeNormal, Reason: words.success, Note: note}, true
 	case Failed:
-		return daemonset.Event{Type: corev1.EventTypeWarning, Reason: failure, Note: (&ApplyError{w}).Error()}, true
+		return daemonset.Event{Type: corev1.EventTypeWarning, Reason: words.failure, Note: (&ApplyError{w}).Error()}, true
 	case AlreadyDone, Skipped:
 	}
 	return event, false

@@ -60,7 +60,7 @@ func (r Result) errors() error {
 type Write struct {
 	Verb    Verb
 	Ref     daemonset.Ref
-	Node    string // of a created or deleted pod
+	Node    string // of a created, patched or deleted pod
 	Outcome Outcome
 	Err     error // why the write failed
 }
@@ -80,6 +80,10 @@ const (
 	RelabelPod      Verb = "relabel pod"
 	CreatePod       Verb = "create pod"
 	DeletePod       Verb = "delete pod"
+	CreatePull      Verb = "create pull pod"
+	DeletePull      Verb = "delete pull pod"
+	SetRequest      Verb = "change the request of pod"
+	UpdatePod       Verb = "patch pod"
 	RollBack        Verb = "roll back DaemonSet"
 	UpdateStatus    Verb = "update status"
 )
@@ -92,7 +96,7 @@ const (
 	Done        Outcome = "done"
 	AlreadyDone Outcome = "already done" // the cluster already had the wanted state
 	Failed      Outcome = "failed"       // the next sync tries again
-	Skipped     Outcome = "skipped"      // not sent, or not needed because the namespace is terminating
+	Skipped     Outcome = "skipped"      // not sent, or not needed because the namespace is terminating or the pod has changed
 )
 
 // ApplyError is a write that failed.

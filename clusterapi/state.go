@@ -36,6 +36,8 @@ type state struct {
 	// removed when the cache shows the pod.
 	names map[string]string
 
+	setbacks map[Write]setback // by the write without its outcome
+
 	retryAt         time.Time // when the API server accepts writes again
 	retryGeneration int64     // generation of the DaemonSet that the delay is for
 
@@ -71,6 +73,7 @@ func (d *Driver) begin(key types.NamespacedName) (*state, error) {
 			pods:     cmp.Or(d.sharedPods, &expectations.Expectations{}),
 			planner:  daemonset.NewPlanner(d.cfg.Options),
 			names:    map[string]string{},
+			setbacks: map[Write]setback{},
 			noRecord: d.cfg.Options.NoRecord,
 		}
 		d.daemonSets[key] = s

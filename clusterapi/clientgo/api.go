@@ -24,6 +24,7 @@ type API struct {
 }
 
 var _ clusterapi.ClusterAPI = (*API)(nil)
+var _ clusterapi.PodUpdater = (*API)(nil)
 
 // GetDaemonSet implements clusterapi.Reader.
 func (a *API) GetDaemonSet(ctx context.Context, key types.NamespacedName) (*appsv1.DaemonSet, error) {
@@ -44,6 +45,12 @@ func (a *API) CreatePod(ctx context.Context, pod *corev1.Pod) (*corev1.Pod, erro
 // PatchPod implements clusterapi.Writer.
 func (a *API) PatchPod(ctx context.Context, pod daemonset.Ref, mergePatch []byte) (*corev1.Pod, error) {
 	stored, err := a.Client.CoreV1().Pods(pod.Namespace).Patch(ctx, pod.Name, types.MergePatchType, mergePatch, metav1.PatchOptions{})
+	return stored, clusterapi.PatchError(err, corev1.Resource("pods"), pod)
+}
+
+// UpdatePod implements clusterapi.PodUpdater.
+func (a *API) UpdatePod(ctx context.Context, pod daemonset.Ref, strategicPatch []byte) (*corev1.Pod, error) {
+	stored, err := a.Client.CoreV1().Pods(pod.Namespace).Patch(ctx, pod.Name, types.StrategicMergePatchType, strategicPatch, metav1.PatchOptions{})
 	return stored, clusterapi.PatchError(err, corev1.Resource("pods"), pod)
 }
 

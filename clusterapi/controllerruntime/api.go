@@ -31,6 +31,7 @@ type API struct {
 }
 
 var _ clusterapi.ClusterAPI = (*API)(nil)
+var _ clusterapi.PodUpdater = (*API)(nil)
 
 // Observe implements clusterapi.Reader. For Objects.StoredTemplate, it reads each generation of a DaemonSet once from Live,
 // as an unstructured object.
@@ -98,6 +99,14 @@ func (a *API) CreatePod(ctx context.Context, pod *corev1.Pod) (*corev1.Pod, erro
 func (a *API) PatchPod(ctx context.Context, ref daemonset.Ref, mergePatch []byte) (*corev1.Pod, error) {
 	return result(&corev1.Pod{ObjectMeta: named(ref)}, func(p *corev1.Pod) error {
 		err := a.Client.Patch(ctx, p, client.RawPatch(types.MergePatchType, mergePatch))
+		return clusterapi.PatchError(err, corev1.Resource("pods"), ref)
+	})
+}
+
+// UpdatePod implements clusterapi.PodUpdater.
+func (a *API) UpdatePod(ctx context.Context, ref daemonset.Ref, strategicPatch []byte) (*corev1.Pod, error) {
+	return result(&corev1.Pod{ObjectMeta: named(ref)}, func(p *corev1.Pod) error {
+		err := a.Client.Patch(ctx, p, client.RawPatch(types.StrategicMergePatchType, strategicPatch))
 		return clusterapi.PatchError(err, corev1.Resource("pods"), ref)
 	})
 }

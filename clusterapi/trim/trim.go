@@ -4,6 +4,7 @@ package trim
 
 import (
 	"slices"
+	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
@@ -52,17 +53,26 @@ func nodeConditions(node *corev1.Node) []corev1.NodeCondition {
 	return []corev1.NodeCondition{{Type: ready.Type, Status: ready.Status, LastTransitionTime: ready.LastTransitionTime}}
 }
 
-// startProblems returns the containers that wait or were restarted, because rollout policies count them.
-func startProblems(containers []corev1.ContainerStatus) []corev1.ContainerStatus {
-	var problems []corev1.ContainerStatus
-	for _, c := range containers {
-		if c.State.Waiting != nil || c.RestartCount > 0 {
-			problems = append(problems, corev1.ContainerStatus{
-				Name: c.Name, State: corev1.ContainerState{Waiting: c.State.Waiting}, RestartCount: c.RestartCount,
-			})
+// statuses returns what rollouts read of the statuses of containers.
+func statuses(all []corev1.ContainerStatus) []corev1.ContainerStatus {
+	kept := slices.Clone(all)
+	for i, c := range all {
+		if c.State.Terminated != nil {
+			c.State.Terminated = &corev1.ContainerStateTerminated{ExitCode: c.State.Terminated.ExitCode, Reason: c.State.Terminated.Reason}
+		}
+		kept[i] = corev1.ContainerStatus{
+			Name: c.Name, State: c.State, Ready: c.Ready, RestartCount: c.RestartCount, ContainerID: c.ContainerID, ImageID: c.ImageID,
 		}
 	}
-	return problems
+	return kept
+}
+
+func images(all []corev1.Container) []corev1.Container {
+	kept := slices.Clone(all)
+	for i := range all {
+		kept[i] = corev1.Container{Name: all[i].Name, Image: all[i].Image}
+	}
+	return kept
 }
 
 func trimPod(pod *corev1.Pod) *corev1.Pod {
@@ -76,13 +86,19 @@ func trimPod(pod *corev1.Pod) *corev1.Pod {
 	trimmed.CreationTimestamp, trimmed.DeletionTimestamp = pod.CreationTimestamp, pod.DeletionTimestamp
 	trimmed.DeletionGracePeriodSeconds = pod.DeletionGracePeriodSeconds
 	trimmed.Labels, trimmed.OwnerReferences = pod.Labels, pod.OwnerReferences
-	trimmed.Spec.NodeName = pod.Spec.NodeName
+	for key, value := range pod.Annotations {
+		if strings.HasPrefix(key, "daemonplan.dev/") {
+			metav1.SetMetaDataAnnotation(&trimmed.ObjectMeta, key, value)
+		}
+	}
+	trimmed.Generation, trimmed.Spec.NodeName, trimmed.Spec.ReadinessGates = pod.Generation, pod.Spec.NodeName, pod.Spec.ReadinessGates
+	trimmed.Spec.InitContainers, trimmed.Spec.Containers = images(pod.Spec.InitContainers), images(pod.Spec.Containers)
 	if pod.Spec.NodeName == "" && pod.Spec.Affinity != nil {
 		trimmed.Spec.Affinity = &corev1.Affinity{NodeAffinity: pod.Spec.Affinity.NodeAffinity}
 	}
-	trimmed.Status.Phase = pod.Status.Phase
-	trimmed.Status.InitContainerStatuses = startProblems(pod.Status.InitContainerStatuses)
-	trimmed.Status.ContainerStatuses = startProblems(pod.Status.ContainerStatuses)
+	trimmed.Status.Phase, trimmed.Status.Reason = pod.Status.Phase, pod.Status.Reason
+	trimmed.Status.InitContainerStatuses = statuses(pod.Status.InitContainerStatuses)
+	trimmed.Status.ContainerStatuses = statuses(pod.Status.ContainerStatuses)
 	for _, c := range pod.Status.Conditions {
 		if c.Type == corev1.PodReady {
 			trimmed.Status.Conditions = append(trimmed.Status.Conditions, c)

@@ -104,6 +104,11 @@ func (x *DaemonSetIndex) search(key types.NamespacedName) (position int, found b
 // returns nil.
 func (x *DaemonSetIndex) ownerOf(pod *corev1.Pod) *indexedDaemonSet {
 	owner, _ := x.options.OwnerOf(pod)
+	return x.find(owner)
+}
+
+// find returns the DaemonSet with this name and UID, or nil.
+func (x *DaemonSetIndex) find(owner daemonset.Ref) *indexedDaemonSet {
 	position, found := x.search(types.NamespacedName{Namespace: owner.Namespace, Name: owner.Name})
 	if !found || owner.UID == "" || owner.UID != x.daemonSets[position].uid {
 		return nil

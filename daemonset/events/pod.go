@@ -7,11 +7,13 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/daemonplan/daemonplan/daemonset"
 )
 
 // PodChanged returns the DaemonSets that a pod event affects: the one that controls the pod, and the one that
 // controlled it before. If an orphan is new, has new labels or was just released, the event also affects
-// all DaemonSets that would adopt it. Periodic resyncs affect no DaemonSet.
+// all DaemonSets that would adopt it. A pull pod affects the DaemonSet for which it pulls. Periodic resyncs affect no DaemonSet.
 func (x *DaemonSetIndex) PodChanged(prev, cur *corev1.Pod) []types.NamespacedName {
 	switch {
 	case prev == nil && cur == nil:
@@ -32,11 +34,15 @@ func (x *DaemonSetIndex) PodChanged(prev, cur *corev1.Pod) []types.NamespacedNam
 	return keys
 }
 
-// owners returns the DaemonSets that control the pods.
+// owners returns the DaemonSets that control the pods, or for which they pull.
 func (x *DaemonSetIndex) owners(pods ...*corev1.Pod) []types.NamespacedName {
 	var keys []types.NamespacedName
 	for _, pod := range pods {
-		if ds := x.ownerOf(pod); ds != nil {
+		owner, pulls := daemonset.PullFor(pod)
+		if !pulls {
+			owner, _ = x.options.OwnerOf(pod)
+		}
+		if ds := x.find(owner); ds != nil {
 			keys = append(keys, ds.key)
 		}
 	}

@@ -77,6 +77,9 @@ func describe(p daemonset.Plan) string {
 		{"change %d revision(s)", len(p.Revisions)},
 		{"create %d pod(s)", len(p.Creates)},
 		{"delete %d pod(s)", len(p.Deletes)},
+		{"pull on %d node(s)", len(p.Pulls)},
+		{"change %d request(s)", len(p.Requests)},
+		{"patch %d pod(s)", len(p.Updates)},
 	} {
 		if change.count > 0 {
 			changes = append(changes, fmt.Sprintf(change.format, change.count))
@@ -133,6 +136,12 @@ func withoutTemplates(plan daemonset.Plan) daemonset.Plan {
 	plan.Template = nil
 	for i := range plan.Creates {
 		plan.Creates[i].Template, plan.Creates[i].Stable = nil, nil
+	}
+	for i := range plan.Pulls {
+		plan.Pulls[i].Pod = nil
+	}
+	for i := range plan.Updates {
+		plan.Updates[i].Patch = nil
 	}
 	for i := range plan.Revisions {
 		plan.Revisions[i].Revision = withoutContent(plan.Revisions[i].Revision)

@@ -12,3 +12,8 @@ var Steer []byte
 //
 //go:embed guard.yaml
 var Guard []byte
+
+// Methods is optional/methods.yaml: the role for prePull, gate and inPlace.
+//
+//go:embed optional/methods.yaml
+var Methods []byte

@@ -49,6 +49,7 @@ func (s *steerer) configure(cfg *clientgo.Config) {
 	}
 	s.dryRun, s.api = cfg.Driver.DryRun, &clientgo.API{Client: cfg.Client}
 	cfg.Driver.Select, cfg.Driver.NoPodEvents = selects, true
+	cfg.Driver.PermissionHint = "If a permission is missing, apply the role daemonplan-steer-methods: examples/steer/manifests/optional/methods.yaml"
 	cfg.Collectors = append(cfg.Collectors, s.phases)
 	cfg.WrapSyncer = func(d *clusterapi.Driver) clusterapi.Syncer {
 		s.driver = d
@@ -69,7 +70,7 @@ func hasPolicy(ds *appsv1.DaemonSet) bool {
 func (s *steerer) plan(snapshot daemonset.Snapshot, _ daemonset.Options) (daemonset.Plan, error) {
 	ds, options := snapshot.Objects.DaemonSet, s.options
 	if !hasPolicy(ds) {
-		return steer.HandBack(ds, snapshot.Now).Plan, nil
+		return handBack(snapshot).Plan, nil
 	}
 	options.Record = steer.OptionsFor(ds, options.Plan).Record
 	next, err := steer.Next(snapshot, options)

@@ -59,7 +59,7 @@ func (s *steerer) decide(ctx context.Context, o *clusterapi.Observation) (steer.
 	}
 	plan, err := makePlan(o)
 	if !hasPolicy(o.DaemonSet()) { // only now, because the plan can be for a newer version of the DaemonSet
-		return steer.HandBack(o.DaemonSet(), o.Now()), nil
+		return handBack(o.Snapshot()), nil
 	}
 	if err != nil {
 		return steer.Decision{}, err
@@ -68,6 +68,14 @@ func (s *steerer) decide(ctx context.Context, o *clusterapi.Observation) (steer.
 		plan.NextChange = review // no event reports a new permission
 	}
 	return steer.Decide(o.DaemonSet(), plan, o.Now(), options), nil
+}
+
+// handBack changes the conditions last, because the program then no longer selects the DaemonSet.
+func handBack(s daemonset.Snapshot) steer.Decision {
+	if plan := steer.CleanUp(s.Objects); !plan.Empty() {
+		return steer.Decision{Plan: plan}
+	}
+	return steer.HandBack(s.Objects.DaemonSet, s.Now)
 }
 
 // withoutPhase returns what to write instead of the conditions if the record is not stored: RolledOut must not stay true.
