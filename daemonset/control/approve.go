@@ -14,6 +14,7 @@ import (
 
 // Approve approves the current attempt as HASH/NUMBER, and replaces earlier approvals. If expected is empty, the first stage must
 // be complete. Otherwise expected must be the current attempt, which can then be approved in advance.
+// It can also be the hash in [daemonset.Rollout.Approval], which never approves in advance.
 func Approve(s daemonset.Snapshot, expected string) (Change, error) {
 	plan, err := planOf(s)
 	if err != nil {
@@ -26,7 +27,7 @@ func Approve(s daemonset.Snapshot, expected string) (Change, error) {
 	attempt := fmt.Sprintf("%s/%d", plan.Revision.Hash, plan.Revision.Number)
 	approved := strings.Fields(strings.ReplaceAll(ds.Annotations[policy.ApprovedAnnotation], ",", " "))
 	switch {
-	case !slices.Contains([]string{"", attempt}, expected):
+	case !slices.Contains([]string{"", attempt}, expected) && (r == nil || expected != r.Approval):
 		return Change{}, fmt.Errorf("the current attempt is %s, not %.80q; nothing was approved", attempt, expected)
 	case r == nil, specOf(ds).Approval == "":
 		return Change{}, errors.New("there is nothing to approve, because the rollout policy lacks approval: manual")
@@ -34,7 +35,7 @@ func Approve(s daemonset.Snapshot, expected string) (Change, error) {
 		return newChange(ds, "Attempt "+attempt+" is already approved."), nil
 	case r.WayBack, r.Phase == rollout.Complete:
 		return newChange(ds, "Attempt "+attempt+" needs no approval, because it is complete or its revision was stable."), nil
-	case expected == "" && !awaitsApproval(r):
+	case expected != attempt && !awaitsApproval(r):
 		return Change{}, fmt.Errorf("attempt %s does not await approval, its phase is %s; to approve it in advance, name the attempt", attempt, r.Phase)
 	}
 	c := newChange(ds, "Attempt "+attempt+" is approved.")

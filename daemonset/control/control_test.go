@@ -91,6 +91,11 @@ func TestDecisions(t *testing.T) {
 			r.Data.Raw = bytes.Replace(r.Data.Raw, []byte(`"containers"`), []byte(`"future":9007199254740993,"containers"`), 1)
 		}
 	}
+	noPlan := func(o *daemonset.Objects) { o.DaemonSet.Spec.Selector = &metav1.LabelSelector{} }
+	undated := func(o *daemonset.Objects) {
+		o.DaemonSet.ManagedFields[0].Time = &metav1.Time{Time: time.Unix(1, 0)}
+		o.DaemonSet.ManagedFields = append(o.DaemonSet.ManagedFields, metav1.ManagedFieldsEntry{Manager: "daemonplan-controller", Subresource: "status"})
+	}
 	type want struct{ patch, message, warning, err string }
 	for _, tt := range []struct {
 		name   string
@@ -117,12 +122,19 @@ func TestDecisions(t *testing.T) {
 		{"approve too early", approve(""), []edit{unready}, want{err: "CanaryIncomplete"}},
 		{"approve in advance", approve(hash + "/3"), []edit{unready}, want{patch: approval}},
 		{"approve another attempt", approve(hash + "/1"), nil, want{err: "nothing was approved"}},
+		{"approve a hash", approve(hash), nil, want{patch: approval}},
+		{"approve a hash too early", approve(hash), []edit{unready}, want{err: "CanaryIncomplete"}},
+		{"approve another hash", approve("other"), nil, want{err: "nothing was approved"}},
 		{"approve again", approve(""), []edit{annotate(policy.ApprovedAnnotation, "x,"+hash+"/3")}, want{message: "already"}},
 		{"approve at the end", approve(""), []edit{oneNode}, want{message: "needs no approval"}},
 		{"approve without the field", approve(""), []edit{withPolicy("{}")}, want{err: "lacks approval"}},
 		{"approve with stock", approve(""), []edit{stock}, want{err: "ignores"}},
 		{"approve without a program", approve(""), []edit{reports(daemonset.RolledOut, "Generation99")}, want{patch: approval, warning: "No program"}},
 		{"pause", control.Pause, nil, want{patch: `paused":"true"`}},
+		{"pause without a plan", control.Pause, []edit{noPlan}, want{patch: `paused":"true"`}},
+		{"resume without a plan", control.Resume, []edit{noPlan, paused}, want{patch: `paused":null`}},
+		{"hand back without a plan", control.HandBack, []edit{noPlan}, want{patch: "RollingUpdate", warning: "can release"}},
+		{"pause with an undated manager", control.Pause, []edit{stock, undated}, want{err: "ignores"}},
 		{"pause again", control.Pause, []edit{paused}, want{}},
 		{"pause with our controller", control.Pause, []edit{ours, noPolicy}, want{patch: `paused":"true"`}},
 		{"pause with a custom controller", control.Pause, []edit{runBy("custom"), running}, want{patch: `paused":"true"`}},

@@ -12,8 +12,8 @@ import (
 
 // Pause stops the running update and later ones. It returns an error if no program would follow the pause.
 func Pause(s daemonset.Snapshot) (Change, error) {
-	if _, err := planOf(s); err != nil {
-		return Change{}, err
+	if s.Objects.DaemonSet == nil {
+		return Change{}, errNoDaemonSet
 	}
 	if err := checkFollowed(s.Objects.DaemonSet); err != nil {
 		return Change{}, err
@@ -28,8 +28,8 @@ func Pause(s daemonset.Snapshot) (Change, error) {
 
 // Resume ends a pause, both in policy.PausedAnnotation and in the rollout policy.
 func Resume(s daemonset.Snapshot) (Change, error) {
-	if _, err := planOf(s); err != nil {
-		return Change{}, err
+	if s.Objects.DaemonSet == nil {
+		return Change{}, errNoDaemonSet
 	}
 	c := newChange(s.Objects.DaemonSet, "The pause is removed.")
 	if err := c.endPause(); err != nil {

@@ -14,6 +14,8 @@ import (
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
 
+var errNoDaemonSet = errors.New("the snapshot is invalid, because it has no DaemonSet")
+
 // Unattended returns a warning if the status shows no response of a program to the rollout policy. Otherwise it is empty.
 // It cannot detect a program that has stopped in the middle of an update.
 func Unattended(ds *appsv1.DaemonSet) string {
@@ -32,14 +34,14 @@ func Unattended(ds *appsv1.DaemonSet) string {
 func controllerReadsPolicy(ds *appsv1.DaemonSet) bool {
 	var last metav1.ManagedFieldsEntry
 	for _, entry := range ds.ManagedFields {
-		if entry.Subresource == "status" && !entry.Time.Before(last.Time) {
+		if entry.Subresource == "status" && (last.Time == nil || entry.Time != nil && !entry.Time.Before(last.Time)) {
 			last = entry
 		}
 	}
 	switch {
 	case ds.Spec.UpdateStrategy.Type == appsv1.OnDeleteDaemonSetStrategyType, last.Manager == "kube-controller-manager":
 		return false
-	case last.Manager == "daemonplan-controller":
+	case last.Manager == "daemonplan-controller": // see examples/controller/command/connect.go
 		return true
 	}
 	reports := condition.IsTrue(ds, daemonset.Reconciling) || condition.IsTrue(ds, daemonset.Stalled) || condition.IsTrue(ds, daemonset.RolledOut)

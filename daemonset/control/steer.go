@@ -21,8 +21,8 @@ import (
 // Steer sets a rollout policy, given in YAML or JSON, and the update strategy OnDelete. If the DaemonSet controller itself follows
 // policies, the strategy stays. Callers check [Unattended] some seconds after the write.
 func Steer(s daemonset.Snapshot, text []byte) (Change, error) {
-	if _, err := planOf(s); err != nil {
-		return Change{}, err
+	if s.Objects.DaemonSet == nil {
+		return Change{}, errNoDaemonSet
 	}
 	if len(bytes.TrimSpace(text)) == 0 { // a failed command in a pipe must not remove the canary
 		return Change{}, errors.New("the rollout policy is empty; write {} for a policy without rules")
@@ -77,9 +77,8 @@ func (c *Change) useOnDelete() {
 
 // HandBack removes the rollout policy, the pause and the approvals, and sets the update strategy RollingUpdate.
 func HandBack(s daemonset.Snapshot) (Change, error) {
-	plan, err := planOf(s)
-	if err != nil {
-		return Change{}, err
+	if s.Objects.DaemonSet == nil {
+		return Change{}, errNoDaemonSet
 	}
 	ds := s.Objects.DaemonSet
 	if !metav1.HasAnnotation(ds.ObjectMeta, policy.Annotation) {
@@ -90,7 +89,9 @@ func HandBack(s daemonset.Snapshot) (Change, error) {
 	c.remove(policy.Annotation)
 	c.remove(policy.PausedAnnotation)
 	c.remove(policy.ApprovedAnnotation)
-	if n := outdatedNodes(&plan); n > 0 {
+	if plan, err := planOf(s); err != nil {
+		c.warn("This can release an update, without stages, approval or pause.")
+	} else if n := outdatedNodes(&plan); n > 0 {
 		c.warn(fmt.Sprintf("This releases the update to revision %s on %s, without stages, approval or pause.", plan.Revision.Hash, plain.Count(n, "node")))
 	}
 	return c, nil

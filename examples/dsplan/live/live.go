@@ -1,4 +1,5 @@
 // Package live runs the commands of dsplan on objects that the caller reads from a cluster. It serves kubectl-dsplan.
+// Its API can change in any version.
 package live
 
 import (
@@ -36,8 +37,8 @@ func Report(s daemonset.Snapshot, deadline time.Duration) (status.Report, error)
 // ExitStatus returns the exit status of the command status for a phase.
 func ExitStatus(phase status.Phase) int { return command.ExitStatus(phase) }
 
-// Meaning explains a word of the output. It is empty for an unknown word.
-func Meaning(word string) string { return command.WordHelp(word) }
+// WordHelp explains a word of the output. It is empty for an unknown word.
+func WordHelp(word string) string { return command.WordHelp(word) }
 
 // UsesColor reports whether output to w has colors.
 func UsesColor(w io.Writer) bool { return command.UsesColor(w) }

@@ -22,6 +22,19 @@ type usageError struct{ error }
 
 func usagef(format string, args ...any) error { return usageError{fmt.Errorf(format, args...)} }
 
+// arguments checks the number of arguments.
+func arguments(least, most int) cobra.PositionalArgs {
+	return func(cmd *cobra.Command, args []string) error {
+		switch {
+		case len(args) < least:
+			return usagef("the name of a DaemonSet is missing")
+		case len(args) > most:
+			return usagef("too many arguments in %q; want %s", strings.Join(args, " "), cmd.Use)
+		}
+		return nil
+	}
+}
+
 // finish prints the error of a command, and returns the exit status.
 func (a *app) finish(cmd *cobra.Command, err error) int {
 	switch {

@@ -27,7 +27,7 @@ type podScope int
 const (
 	selectedPods  podScope = iota // those that the DaemonSets select
 	namespacePods                 // also those that a DaemonSet must release
-	allPods                       // also those that take room on the nodes
+	allPods                       // also those that use resources of the nodes
 )
 
 // query says which objects a command needs.
@@ -58,9 +58,9 @@ func (a *app) read(ctx context.Context, q query) (*listing, error) {
 	}
 }
 
-// readSnapshot reads a DaemonSet with the objects that its status needs.
-func (a *app) readSnapshot(ctx context.Context, name string) (daemonset.Snapshot, error) {
-	l, err := a.read(ctx, query{namespaces: []string{a.namespace}, name: name, events: true})
+// readSnapshot answers a query that has a name.
+func (a *app) readSnapshot(ctx context.Context, q query) (daemonset.Snapshot, error) {
+	l, err := a.read(ctx, q)
 	if err != nil {
 		return daemonset.Snapshot{}, err
 	}
@@ -74,6 +74,7 @@ func (l *listing) readAll(ctx context.Context) error {
 			return err
 		}
 	}
+	// A revision with other labels can have the name that the next revision needs.
 	if err := l.list(ctx, "controllerrevisions", metav1.ListOptions{}, l.namespaces...); err != nil {
 		return err
 	}
@@ -113,7 +114,7 @@ func (l *listing) readPods(ctx context.Context) error {
 		if err := l.list(ctx, "pods", metav1.ListOptions{}, metav1.NamespaceAll); !apierrors.IsForbidden(err) {
 			return err
 		}
-		l.app.noteOnce("no permission to list the pods of all namespaces, so nodes can have less room than it seems")
+		l.app.noteOnce("no permission to list the pods of all namespaces, so pods can seem to fit where they do not")
 	case namespacePods:
 	}
 	return l.list(ctx, "pods", metav1.ListOptions{}, l.namespaces...)
@@ -139,9 +140,13 @@ func (l *listing) readEvents(ctx context.Context) error {
 	if !l.events {
 		return nil
 	}
+	ofOwner := "involvedObject.kind=DaemonSet"
+	if l.name != "" {
+		ofOwner += ",involvedObject.name=" + l.name
+	}
 	for _, namespace := range l.namespaces {
-		for _, kind := range []string{"DaemonSet", "Pod"} {
-			err := l.list(ctx, "events", metav1.ListOptions{FieldSelector: "involvedObject.kind=" + kind}, namespace)
+		for _, selector := range []string{ofOwner, "involvedObject.kind=Pod"} { // causes also come from normal events and deleted pods
+			err := l.list(ctx, "events", metav1.ListOptions{FieldSelector: selector}, namespace)
 			if apierrors.IsForbidden(err) {
 				l.app.noteOnce("no permission to list events, so causes such as a refused pod, a volume or a probe can be missing")
 			} else if err != nil {

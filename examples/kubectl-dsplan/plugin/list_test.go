@@ -68,6 +68,29 @@ func TestExpiredTokenStartsAgain(t *testing.T) {
 	}
 }
 
+func TestNameLimitsEvents(t *testing.T) {
+	var selectors []string
+	serve := pagedServer(t, 0)
+	askServer(t, func(w http.ResponseWriter, r *http.Request) {
+		if path.Base(r.URL.Path) == "events" {
+			selectors = append(selectors, r.FormValue("fieldSelector"))
+		}
+		serve(w, r)
+	}, "status", "agent")
+	require.Equal(t, []string{"involvedObject.kind=DaemonSet,involvedObject.name=agent", "involvedObject.kind=Pod"}, selectors)
+}
+
+func TestOldStatusGivesNoAdviceAboutDumps(t *testing.T) {
+	serve := pagedServer(t, 0)
+	out, exit := askServer(t, func(w http.ResponseWriter, r *http.Request) {
+		answer := httptest.NewRecorder()
+		serve(answer, r)
+		fmt.Fprint(w, strings.Replace(answer.Body.String(), `"spec":`, `"status":{"desiredNumberScheduled":9,"currentNumberScheduled":9},"spec":`, 1))
+	}, "plan")
+	require.Zero(t, exit, out)
+	require.NotContains(t, out, "kubectl get")
+}
+
 func TestBadAnswersGiveOneLine(t *testing.T) {
 	for want, handler := range map[string]http.HandlerFunc{
 		`too old\u001b`:            pagedServer(t, 100),

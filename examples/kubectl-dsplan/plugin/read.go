@@ -28,7 +28,7 @@ type reader struct {
 
 // newReader returns a command with the flags -A and -o. The first output is the default.
 func (a *app) newReader(use, short string, q query, outputs ...string) *reader {
-	r := &reader{app: a, query: q, cmd: &cobra.Command{Use: use, Short: short, Args: cobra.MaximumNArgs(1), ValidArgsFunction: a.completeName}}
+	r := &reader{app: a, query: q, cmd: &cobra.Command{Use: use, Short: short, Args: arguments(0, 1), ValidArgsFunction: a.completeName}}
 	r.run = r.runShared
 	r.cmd.RunE = a.connected(func(ctx context.Context, args []string) error {
 		if !slices.Contains(outputs, r.output) {

@@ -43,12 +43,12 @@ func (a *app) helpCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "help [COMMAND | WORD]",
 		Short: "Explain a command, or a word of the output such as BudgetExhausted",
-		Args:  cobra.MaximumNArgs(1),
+		Args:  arguments(0, 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if topic, _, err := cmd.Root().Find(args); err == nil {
 				return topic.Help()
 			}
-			meaning := live.Meaning(args[0])
+			meaning := live.WordHelp(args[0])
 			if meaning == "" {
 				return usagef("no help for %q", args[0])
 			}

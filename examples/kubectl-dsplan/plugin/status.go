@@ -4,14 +4,12 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"regexp"
 	"time"
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/status"
 	"github.com/daemonplan/daemonplan/daemonset/summary"
 	"github.com/daemonplan/daemonplan/examples/dsplan/live"
-	"github.com/daemonplan/daemonplan/rollout/policy"
 	"github.com/spf13/cobra"
 )
 
@@ -83,26 +81,9 @@ func (s *statusReader) summarize(ctx context.Context) error {
 	case s.query.name == "":
 		_, err = fmt.Fprint(s.Out, summary.Table(reports, s.style()))
 	default:
-		_, err = fmt.Fprint(s.Out, s.progress(reports[0]))
+		_, err = fmt.Fprint(s.Out, s.progress(reports[0], l.cluster.DaemonSets()[0].Objects.DaemonSet))
 	}
 	return err
-}
-
-// progress returns the details of a DaemonSet. Its next step names the commands of the plugin.
-func (s *statusReader) progress(report status.Report) string {
-	if report.Rollout != nil {
-		rollout := *report.Rollout
-		commands := map[string]string{"approve": `annotate .*` + policy.ApprovedAnnotation + `=\S+`, "resume": `annotate .*` + policy.PausedAnnotation + "-"}
-		if rollout.Stable != "" {
-			commands["abort"] = `rollout undo --namespace \S+ \S*\w( --to-revision.\d+)?`
-		}
-		for command, pattern := range commands {
-			line := fmt.Sprintf("kubectl dsplan %s -n %s %s", command, s.namespace, s.query.name)
-			rollout.Message = regexp.MustCompile("kubectl "+pattern).ReplaceAllLiteralString(rollout.Message, line)
-		}
-		report.Rollout = &rollout
-	}
-	return summary.Progress(report, s.style())
 }
 
 func (s *statusReader) style() summary.Options {

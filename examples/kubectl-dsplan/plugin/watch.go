@@ -63,7 +63,11 @@ func (s *statusReader) watch(ctx context.Context) error {
 	case w.failure != nil:
 		return fmt.Errorf("timed out after %s: %s", s.timeout, describeError(w.failure))
 	default:
-		s.warnf("timed out after %s: %s", s.timeout, w.report.Message)
+		message := w.report.Message
+		if r := w.report.Rollout; r != nil {
+			message += "; the phase of the update is " + string(r.Phase)
+		}
+		s.warnf("timed out after %s: %s", s.timeout, message)
 		s.exit = live.ExitStatus(status.Waiting)
 	}
 	return nil
@@ -75,7 +79,7 @@ func (w *watcher) poll(ctx context.Context) (bool, error) {
 		return false, w.tolerate(ctx, err)
 	}
 	start := time.Now()
-	snapshot, err := w.readSnapshot(ctx, w.query.name)
+	snapshot, err := w.readSnapshot(ctx, w.query)
 	if err != nil {
 		return false, w.tolerate(ctx, err)
 	}
@@ -105,7 +109,7 @@ func (w *watcher) conclude(report status.Report) (bool, error) {
 		w.warnf("the template has changed; now watching the revision %s", report.Revision)
 	}
 	ends := report.ObservedGeneration >= report.Generation && report.Phase != status.Progressing && report.Phase != status.Waiting
-	return ends, w.screen.show(w.progress(report))
+	return ends, w.screen.show(w.progress(report, w.seen))
 }
 
 // isDue reports whether it is time for new lists. Pods, nodes and time can change the answer without changing the DaemonSet.

@@ -32,7 +32,7 @@ type writer struct {
 
 func (w *writer) command(use, short string, run func(context.Context, []string) error) *cobra.Command {
 	modes := []string{"none", "client", "server"}
-	cmd := &cobra.Command{Use: use, Short: short, Args: cobra.ExactArgs(1), ValidArgsFunction: w.completeName, RunE: w.connected(run)}
+	cmd := &cobra.Command{Use: use, Short: short, Args: arguments(1, 1), ValidArgsFunction: w.completeName, RunE: w.connected(run)}
 	cmd.PreRunE = func(*cobra.Command, []string) error {
 		if !slices.Contains(modes, w.dryRun) {
 			return usagef("--dry-run must be none, client or server")
@@ -82,13 +82,9 @@ func (w *writer) snapshot(ctx context.Context, name string) (daemonset.Snapshot,
 	if err != nil {
 		return daemonset.Snapshot{}, err
 	}
-	l, err := w.read(ctx, query{namespaces: []string{ds.Namespace}, name: ds.Name})
-	if err != nil {
-		return daemonset.Snapshot{}, err
-	}
-	listed := l.cluster.DaemonSets()[0]
-	listed.Objects.DaemonSet = ds
-	return daemonset.Snapshot{Objects: listed.Objects, Now: time.Now()}, listed.Err
+	s, err := w.readSnapshot(ctx, query{namespaces: []string{ds.Namespace}, name: ds.Name})
+	s.Objects.DaemonSet = ds
+	return s, err
 }
 
 // send reads only the DaemonSet again after a conflict, because the next status write would overtake a new snapshot.

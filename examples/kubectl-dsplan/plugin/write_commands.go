@@ -29,15 +29,16 @@ func (a *app) writeCommands() []*cobra.Command {
 
 func (a *app) approveCommand() *cobra.Command {
 	w := &writer{app: a}
-	cmd := w.command("approve NAME [HASH/NUMBER]", "Approve the attempt that awaits approval", func(ctx context.Context, args []string) error {
+	cmd := w.command("approve NAME [HASH[/NUMBER]]", "Approve the attempt that awaits approval", func(ctx context.Context, args []string) error {
 		expected := strings.Join(args[1:], "")
 		if len(args) > 1 && expected == "" { // an unset variable in a script must not approve any attempt
 			return usagef("the attempt is empty; want HASH/NUMBER")
 		}
 		return w.change(ctx, args[0], func(s daemonset.Snapshot) (control.Change, error) { return control.Approve(s, expected) })
 	})
-	cmd.Long = cmd.Short + ".\n\nWith HASH/NUMBER, approve only that attempt, even before its first stage is complete. --dry-run shows the current attempt."
-	cmd.Args = cobra.RangeArgs(1, 2)
+	cmd.Long = cmd.Short + ".\n\nWith HASH/NUMBER, approve only that attempt, even before its first stage is complete. --dry-run shows the current attempt." +
+		"\nWith the HASH that status prints, approve only that revision, and not in advance."
+	cmd.Args = arguments(1, 2)
 	return cmd
 }
 

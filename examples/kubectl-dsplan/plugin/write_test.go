@@ -8,6 +8,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -30,12 +31,15 @@ func contestedServer(t *testing.T, rival func(*appsv1.DaemonSet), writes *int) *
 	ds := o.DaemonSet
 	ds.ResourceVersion = "1"
 	metav1.SetMetaDataAnnotation(&ds.ObjectMeta, policy.Annotation, "{canary: {nodes: 1}, approval: manual}")
-	lists := map[string]any{"daemonsets": []any{ds}, "pods": o.Pods, "nodes": o.Nodes, "controllerrevisions": o.Revisions}
+	lists := map[string]any{"pods": o.Pods, "nodes": o.Nodes, "controllerrevisions": o.Revisions, "events": []any{}}
 	return httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
 		var answer any = ds
 		if items, ok := lists[path.Base(r.URL.Path)]; ok {
 			answer = map[string]any{"apiVersion": "v1", "kind": "List", "metadata": metav1.ListMeta{}, "items": items}
+		}
+		if path.Base(r.URL.Path) == "daemonsets" {
+			answer = appsv1.DaemonSetList{TypeMeta: metav1.TypeMeta{APIVersion: "apps/v1", Kind: "DaemonSetList"}, Items: []appsv1.DaemonSet{*ds}}
 		}
 		if r.Method == http.MethodPatch {
 			if rival != nil && len(ds.ResourceVersion) <= 20 {
@@ -56,6 +60,20 @@ func contestedServer(t *testing.T, rival func(*appsv1.DaemonSet), writes *int) *
 	}))
 }
 
+func TestSuggestedApprovalNamesRevisionAndCluster(t *testing.T) {
+	writes := 0
+	server := contestedServer(t, nil, &writes)
+	defer server.Close()
+	out, _ := askServer(t, server.Config.Handler.ServeHTTP, "status", "agent", "-n=demo", "--context=c", "--token=secret",
+		"--server="+strings.Replace(server.URL, "//", "//user:secret@", 1))
+	assert.NotContains(t, out, "secret")
+	line := regexp.MustCompile(`kubectl dsplan (approve -n demo agent \w+ --context=c) --server=` + server.URL + ` --kubeconfig=`).FindStringSubmatch(out)
+	require.NotNil(t, line, out)
+	out, exit := askServer(t, server.Config.Handler.ServeHTTP, strings.Fields(line[1])...)
+	assert.Zero(t, exit, out)
+	assert.Equal(t, 1, writes)
+}
+
 func TestWriteCommands(t *testing.T) {
 	for _, tt := range []struct {
 		name, give, want string
@@ -66,6 +84,11 @@ func TestWriteCommands(t *testing.T) {
 		{name: "new attempt", give: "approve agent", want: "changed meanwhile", rival: func(ds *appsv1.DaemonSet) { ds.Generation++ }, exit: 1},
 		{name: "other attempt", give: "approve agent x/1", want: "nothing was approved", exit: 1},
 		{name: "empty attempt", give: "approve agent ", want: "is empty", exit: 2},
+		{name: "no name", give: "abort", want: "name of a DaemonSet is missing", exit: 2},
+		{name: "two names", give: "abort ds agent", want: `"ds agent"; want abort NAME`, exit: 2},
+		{name: "status without a program", give: "status agent", want: "No program has responded", exit: 3},
+		{name: "watch without a program", give: "status agent -w --timeout=2s", want: "No program has responded", exit: 3},
+		{name: "timeout", give: "status agent -w --timeout=2s", want: "the update is AwaitingApproval", exit: 3},
 		{name: "client", give: "abort agent --dry-run", want: "agent (dry run): "},
 		{name: "server", give: "abort agent --dry-run=server", want: "agent (server dry run): "},
 		{name: "unknown mode", give: "abort agent --dry-run=yes", want: "none, client or server", exit: 2},

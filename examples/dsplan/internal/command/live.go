@@ -50,7 +50,7 @@ func (r *run) origin() string {
 	return "the dump"
 }
 
-// readLive is read for the Source.
+// readLive reads the Source. It reports an error, and then returns nil.
 func (r *run) readLive(namespaces []string) *dump.Cluster {
 	snapshot, err := r.source.Read(namespaces)
 	if err != nil {
@@ -75,7 +75,8 @@ func (r *run) readBoth(with string) (before, after *dump.Cluster) {
 	return r.readLive(slices.Compact(slices.Sorted(slices.Values(each(manifests, func(m dump.DaemonSet) string { return m.Namespace }))))), after
 }
 
-// checkLive is check for the Source. Its lists are complete, so a stored status that counts more is only out of date.
+// checkLive prints the notes that apply to a live cluster.
+// Its lists are complete, so a stored status that counts more is only out of date.
 func (r *run) checkLive(s *dump.Cluster) {
 	notes, _ := s.Check(r.selected(s)...)
 	for _, note := range notes {

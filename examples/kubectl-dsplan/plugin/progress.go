@@ -1,0 +1,53 @@
+package plugin
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+
+	"github.com/daemonplan/daemonplan/daemonset/control"
+	"github.com/daemonplan/daemonplan/daemonset/status"
+	"github.com/daemonplan/daemonplan/daemonset/summary"
+	"github.com/daemonplan/daemonplan/rollout/policy"
+	appsv1 "k8s.io/api/apps/v1"
+)
+
+// progress returns the details of a DaemonSet. Its next step names the commands of the plugin.
+func (s *statusReader) progress(report status.Report, ds *appsv1.DaemonSet) string {
+	if report.Rollout != nil {
+		rollout := *report.Rollout
+		replace := func(pattern, command, args string) {
+			line := fmt.Sprintf("kubectl dsplan %s -n %s %s%s", command, ds.Namespace, args, s.clusterFlags())
+			rollout.Message = regexp.MustCompile("kubectl "+pattern).ReplaceAllLiteralString(rollout.Message, line)
+		}
+		replace(`annotate .*`+policy.ApprovedAnnotation+`=\S+`, "approve", ds.Name+" "+shellWord(rollout.Approval))
+		replace(`annotate .*`+policy.PausedAnnotation+"-", "resume", ds.Name)
+		if rollout.Stable != "" {
+			replace(`rollout undo --namespace \S+ \S*\w( --to-revision.\d+)?`, "abort", ds.Name)
+		}
+		if warning := control.Unattended(ds); warning != "" {
+			rollout.Message = warning + " " + rollout.Message
+		}
+		report.Rollout = &rollout
+	}
+	return summary.Progress(report, s.style())
+}
+
+// clusterFlags repeats the flags that select the cluster, so that a copied command does not change another one. It omits credentials.
+func (s *statusReader) clusterFlags() string {
+	var flags strings.Builder
+	for _, name := range []string{"context", "cluster", "server", "kubeconfig"} {
+		if value := s.cmd.Flag(name).Value.String(); value != "" {
+			value = regexp.MustCompile(`://[^/]*@`).ReplaceAllString(value, "://")
+			fmt.Fprintf(&flags, " --%s=%s", name, shellWord(value))
+		}
+	}
+	return flags.String()
+}
+
+func shellWord(text string) string {
+	if regexp.MustCompile(`^[\w@:./-]+$`).MatchString(text) {
+		return text
+	}
+	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
+}
