@@ -60,7 +60,7 @@ require (
 	github.com/coreos/go-systemd/v22 v22.7.0 // indirect
 	github.com/creack/pty v1.1.24 // indirect
 	github.com/cyphar/filepath-securejoin v0.7.0 // indirect
-	github.com/daemonplan/daemonplan/examples/dsplan v0.0.0-20261225025020-acdf829a9d18
+	github.com/daemonplan/daemonplan/examples/dsplan v0.0.0-20261225025020-acdf829a9d18 // indirect
 	github.com/daemonplan/daemonplan/examples/kubectl-dsplan v0.0.0-20261225025020-acdf829a9d18
 	github.com/davecgh/go-spew v1.1.2-0.20180830191138-d8f796af33cc // indirect
 	github.com/distribution/reference v0.6.0 // indirect
