@@ -44,6 +44,7 @@ type adapter struct {
 	patchDaemonSet patchDaemonSetFunc
 	updateStatus   writeDaemonSetFunc
 	recordEvent    recordEventFunc
+	updatePod      patchPodFunc
 }
 
 func newAdapter(cluster *fake.Cluster, client *fake.Client) *adapter {
@@ -51,7 +52,7 @@ func newAdapter(cluster *fake.Cluster, client *fake.Client) *adapter {
 		cluster, client.Observe, client.GetDaemonSet, client.GetRevision,
 		client.CreatePod, client.PatchPod, client.DeletePod,
 		client.CreateRevision, client.UpdateRevision, client.PatchRevision, client.DeleteRevision,
-		client.PatchDaemonSet, client.UpdateStatus, client.RecordEvent,
+		client.PatchDaemonSet, client.UpdateStatus, client.RecordEvent, client.UpdatePod,
 	}
 }
 

@@ -81,6 +81,9 @@ type Harness struct {
 	// used with Options.Policy or package steer.
 	Policies bool
 
+	// InPlace also tests clusterapi.PodUpdater, and what policies with prePull or inPlace read.
+	InPlace bool
+
 	// OtherPodsNamespace is the name of a second existing namespace, which harnesses can share. If it is set, the contract also tests
 	// Objects.OtherPods, and the fields that decide whether pods fit. Set it if the adapter is used with Options.Scheduling or Options.Surge.
 	OtherPodsNamespace string

@@ -33,7 +33,7 @@ type defect struct {
 
 func defects() map[string]defect {
 	all := map[string]defect{}
-	for _, group := range []map[string]defect{correctAdapters(), harnessDefects(), methodDefects(), observeDefects(), policyDefects(), otherPodDefects(), versionDefects(), createDefects(), patchDefects(), deleteDefects(), updateDefects()} {
+	for _, group := range []map[string]defect{correctAdapters(), harnessDefects(), methodDefects(), observeDefects(), policyDefects(), inPlaceDefects(), otherPodDefects(), versionDefects(), createDefects(), patchDefects(), deleteDefects(), updateDefects()} {
 		maps.Copy(all, group)
 	}
 	return all
@@ -45,7 +45,7 @@ func correctAdapters() map[string]defect {
 		"Observe returns more pods": {adapter: func(a *adapter) {
 			changeObjects(func(o *daemonset.Objects) { o.Pods = fake.List[*corev1.Pod](a.cluster, "") })(a)
 		}},
-		"Observe returns only the fields that plans read": {harness: func(h *contract.Harness) { h.Policies, h.OtherPodsNamespace = false, "" }, adapter: func(a *adapter) {
+		"Observe returns only the fields that plans read": {harness: func(h *contract.Harness) { h.Policies, h.InPlace, h.OtherPodsNamespace = false, false, "" }, adapter: func(a *adapter) {
 			changeNodes(func(node *corev1.Node) {
 				node.Annotations, node.ResourceVersion = nil, ""
 				node.Status = corev1.NodeStatus{Conditions: slices.DeleteFunc(node.Status.Conditions, func(c corev1.NodeCondition) bool {

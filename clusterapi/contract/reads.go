@@ -19,6 +19,7 @@ func readParts() []part {
 		{name: "Observe returns all pods", run: testObservePods},
 		{name: "Observe returns all revisions", run: testObserveRevisions},
 		{name: "Observe returns what rollout policies read", run: testObserveForPolicies},
+		{name: "Observe returns pull pods and containers", run: testObservePull},
 		{name: "Observe returns other pods", run: testObserveOtherPods},
 		{name: "Observe does not return deleted objects", run: testObserveDeleted},
 		{name: "GetDaemonSet and GetRevision return the stored objects", run: testReadsFromServer},

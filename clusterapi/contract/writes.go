@@ -26,6 +26,7 @@ func writeParts() []part {
 		{name: "PatchPod patches the metadata", run: with(pods, testPatch)},
 		{name: "PatchPod and DeletePod do not change recreated pods", run: with(pods, testRecreated)},
 		{name: "DeletePod uses the grace period of the pod", run: testDeletePod},
+		{name: "UpdatePod changes images", run: testUpdatePod},
 		{name: "CreateRevision creates the revision", run: with(revisions, testCreate)},
 		{name: "CreateRevision and reads do not change the data", run: testRevisionData},
 		{name: "PatchRevision patches the metadata", run: with(revisions, testPatch)},

@@ -99,6 +99,11 @@ func (c *Cluster) podChanged(old, pod *corev1.Pod) {
 	if pod == nil {
 		delete(c.phaseStart, old.UID)
 		delete(c.tasks, task{kind: podTask, key: keyOf(old)})
+		for _, other := range c.pods.objects {
+			if owners := other.OwnerReferences; len(owners) > 0 && owners[0].UID == old.UID {
+				c.scheduleIfGarbage(other)
+			}
+		}
 		return
 	}
 	if old == nil || phaseOf(old) != phaseOf(pod) {

@@ -15,6 +15,8 @@
 // The server checks what controllers rely on: names, required fields, UIDs, resource versions,
 // selectors, the status subresource, finalizers and grace periods. It does not check other fields.
 //
+// After [Client.UpdatePod], a pod stays ready with its old container IDs until the new containers start, as on a real node.
+//
 // All random decisions depend on the seed and on the affected object, not on the order of concurrent calls.
 // Timestamps of objects have whole seconds.
 //

@@ -26,6 +26,7 @@ const (
 	GetRevision           Call = "GetRevision"
 	CreatePod             Call = "CreatePod"
 	PatchPod              Call = "PatchPod"
+	UpdatePod             Call = "UpdatePod"
 	DeletePod             Call = "DeletePod"
 	CreateRevision        Call = "CreateRevision"
 	UpdateRevision        Call = "UpdateRevision"

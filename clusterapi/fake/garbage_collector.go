@@ -58,10 +58,15 @@ func collect[T Object](s *store[T]) {
 	}
 }
 
-// existingOwners returns the owner references without those to missing DaemonSets and custom resources.
+// existingOwners returns the owner references without those to missing pods, DaemonSets and custom resources.
 func (c *Cluster) existingOwners(obj metav1.Object) []metav1.OwnerReference {
 	return slices.DeleteFunc(slices.Clone(obj.GetOwnerReferences()), func(owner metav1.OwnerReference) bool {
-		ds := c.daemonSets.objects.get(types.NamespacedName{Namespace: obj.GetNamespace(), Name: owner.Name})
+		key := types.NamespacedName{Namespace: obj.GetNamespace(), Name: owner.Name}
+		if owner.Kind == string(PodKind) {
+			pod := c.pods.objects.get(key)
+			return pod == nil || pod.UID != owner.UID
+		}
+		ds := c.daemonSets.objects.get(key)
 		if schema.FromAPIVersionAndKind(owner.APIVersion, owner.Kind) == c.owner {
 			return ds == nil || ds.UID != owner.UID
 		}

@@ -8,6 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/placement"
 )
 
@@ -95,6 +96,8 @@ func phaseOf(pod *corev1.Pod) podPhase {
 		return podFinished
 	case pod.Spec.NodeName == "":
 		return podPending
+	case pod.Generation > 1 && (hasNewImage(pod) || lacksImage(pod)):
+		return podBound
 	case isReady(pod):
 		return podReady
 	case pod.Status.Phase == corev1.PodRunning:
@@ -164,7 +167,7 @@ func (c *Cluster) nextKubeletChange(pod *corev1.Pod, since time.Time) podChange 
 	case podRunning:
 		if behavior.Outcome != NeverReady && health == Healthy {
 			at := since.Add(c.withJitter(pod, podRunning, readyTime))
-			return c.editPod(at, func(pod *corev1.Pod) { c.setCondition(pod, corev1.PodReady, corev1.ConditionTrue) })
+			return c.editPod(at, c.setReady)
 		}
 	case podReady:
 		return c.nextOutcome(behavior, since)
@@ -183,8 +186,10 @@ func (c *Cluster) nextKubeletChange(pod *corev1.Pod, since time.Time) podChange 
 
 func (c *Cluster) nextStart(pod *corev1.Pod, behavior PodBehavior, since time.Time) podChange {
 	switch behavior.Outcome {
-	case NeverStarts:
-		return podChange{}
+	case NeverStarts: // only pull pods and patched pods report the error
+		if _, pulls := daemonset.PullFor(pod); lacksImage(pod) || !pulls && !hasNewImage(pod) {
+			return podChange{}
+		}
 	case Rejected:
 		return c.editPod(since, func(pod *corev1.Pod) {
 			c.finishPod(pod, corev1.PodFailed)
@@ -192,11 +197,7 @@ func (c *Cluster) nextStart(pod *corev1.Pod, behavior PodBehavior, since time.Ti
 		})
 	case Runs, NeverReady, Fails, Succeeds, Flaps:
 	}
-	return c.editPod(since.Add(c.withJitter(pod, podBound, startTime)), func(pod *corev1.Pod) {
-		setPointerDefault(&pod.Status.StartTime, c.timestamp())
-		pod.Status.Phase = corev1.PodRunning
-		c.setCondition(pod, corev1.PodReady, corev1.ConditionFalse)
-	})
+	return c.nextContainerStart(pod, behavior, since)
 }
 
 // nextOutcome returns the next change of a ready pod.

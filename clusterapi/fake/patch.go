@@ -14,6 +14,14 @@ import (
 
 // patch applies a JSON merge patch to the metadata of an object.
 func (s *store[T]) patch(ref daemonset.Ref, mergePatch []byte) (T, error) {
+	obj, err := s.patchedCopy(ref, mergePatch)
+	if err != nil {
+		return nil, err
+	}
+	return s.update(obj)
+}
+
+func (s *store[T]) patchedCopy(ref daemonset.Ref, mergePatch []byte) (T, error) {
 	stored, err := s.find(keyOfRef(ref), ref.UID, "")
 	if err != nil {
 		return nil, err
@@ -26,7 +34,7 @@ func (s *store[T]) patch(ref daemonset.Ref, mergePatch []byte) (T, error) {
 	if keyOf(obj) != keyOf(stored) {
 		return nil, apierrors.NewBadRequest("a patch cannot change the name of an object")
 	}
-	return s.update(obj)
+	return obj, nil
 }
 
 func patched(metadata *metav1.ObjectMeta, mergePatch []byte) (result metav1.ObjectMeta, err error) {

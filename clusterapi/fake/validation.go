@@ -47,6 +47,8 @@ func podRules() rules[*corev1.Pod] {
 			setPodDefaults(&pod.Spec)
 			if stored == nil {
 				pod.Generation, pod.Status = 1, corev1.PodStatus{Phase: corev1.PodPending}
+			} else if !equality.Semantic.DeepEqual(pod.Spec, stored.Spec) {
+				pod.Generation++
 			}
 		},
 		validate:   func(pod, _ *corev1.Pod) field.ErrorList { return validatePodSpec(&pod.Spec, field.NewPath("spec")) },

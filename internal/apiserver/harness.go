@@ -21,6 +21,7 @@ func Harness(cluster *fake.Cluster, events func() []fake.RecordedEvent) contract
 	return contract.Harness{
 		Namespace: "default",
 		Policies:  true,
+		InPlace:   true,
 		Create: func(t *testing.T, obj runtime.Object) runtime.Object {
 			t.Helper()
 			stored, err := accessTo(t, cluster, obj).create()

@@ -173,7 +173,7 @@ func deleteObject[T fake.Object](s *Server, r *http.Request, key types.Namespace
 // patch treats the UID in a patch as a precondition, as an API server does.
 func (s *Server) patch(r *http.Request, key types.NamespacedName, kind string) (runtime.Object, error) {
 	patchType := types.MergePatchType
-	if kind == "DaemonSet" {
+	if kind == "DaemonSet" || kind == "Pod" && r.Header.Get("Content-Type") != string(patchType) {
 		patchType = types.StrategicMergePatchType
 	}
 	if r.Header.Get("Content-Type") != string(patchType) {
@@ -190,6 +190,9 @@ func (s *Server) patch(r *http.Request, key types.NamespacedName, kind string) (
 	ref := daemonset.Ref{Namespace: key.Namespace, Name: key.Name, UID: given.UID}
 	switch kind {
 	case "Pod":
+		if patchType == types.StrategicMergePatchType {
+			return s.client.UpdatePod(r.Context(), ref, patch)
+		}
 		return s.client.PatchPod(r.Context(), ref, patch)
 	case "DaemonSet":
 		return s.client.PatchDaemonSet(r.Context(), ref, patch)

@@ -87,6 +87,16 @@ func TestRolloutPlansContainNoSecrets(t *testing.T) {
 	}
 }
 
+func TestMethodsContainNoSecrets(t *testing.T) {
+	body, err := json.Marshal(command.WithoutTemplates(daemonset.Plan{
+		Pulls:   []daemonset.PodPull{{Node: "pulling", Pod: &corev1.Pod{Spec: corev1.PodSpec{ServiceAccountName: "secret"}}}},
+		Updates: []daemonset.PodUpdate{{Node: "patching", Patch: []byte(`{"spec":"secret"}`)}},
+	}))
+	require.NoError(t, err)
+	assert.Regexp(t, "pulling.*patching", string(body))
+	assert.NotContains(t, string(body), "secret")
+}
+
 func TestPhaseIsPublished(t *testing.T) {
 	ds := daemonSet("agent", "")
 	ds.Annotations = map[string]string{policy.Annotation: "canary: {nodes: 1}"}
