@@ -29,6 +29,7 @@ type node struct {
 	created, state, since  int
 	taint                  corev1.TaintEffect // of a taint that no template tolerates
 	held                   bool               // the custom policy makes the node wait
+	gate                   string             // the value of gateLabel
 	*machine
 	object *corev1.Node
 }
@@ -61,6 +62,7 @@ type template struct {
 	id        int
 	behavior  behavior
 	pool      string // the node selector; empty selects all nodes
+	folder    string // the working directory, which no patch can change
 	tolerates bool   // the taints of nodes that are down
 }
 

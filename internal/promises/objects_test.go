@@ -44,6 +44,9 @@ func (n *node) render(version string) *corev1.Node {
 		Name: n.name, UID: types.UID(n.name), ResourceVersion: version, CreationTimestamp: at(n.created),
 		Labels: map[string]string{"wave": n.wave, "zone": n.zone, "pool": n.pool, "held": strconv.FormatBool(n.held)},
 	}}
+	if n.gate != "" {
+		o.Labels[gateLabel] = n.gate
+	}
 	status := [...]corev1.ConditionStatus{corev1.ConditionTrue, corev1.ConditionFalse, corev1.ConditionUnknown}[n.state]
 	o.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: status, LastTransitionTime: at(n.since)}}
 	if taint := downTaints[n.state]; taint != "" {
@@ -87,7 +90,7 @@ func (t *template) image() string { return "v" + strconv.Itoa(t.id) }
 
 func (t *template) render() corev1.PodTemplateSpec {
 	o := corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: appLabels}}
-	o.Spec.Containers = []corev1.Container{{Name: "agent", Image: t.image()}}
+	o.Spec.Containers = []corev1.Container{{Name: "agent", Image: t.image(), WorkingDir: t.folder}}
 	if t.pool != "" {
 		o.Spec.NodeSelector = map[string]string{"pool": t.pool}
 	}

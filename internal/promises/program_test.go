@@ -45,9 +45,9 @@ func (p *program) steerOptions() steer.Options {
 	return steer.Options{Plan: daemonset.Options{Policy: p.policyOf}, Program: "test", Record: !p.noRecord}
 }
 
-func (p *program) start() {
+func (p *program) start(a clusterapi.ClusterAPI) {
 	cfg := clusterapi.Config{
-		API: api{program: p}, Options: daemonset.Options{Owner: p.owner, Policy: p.policyOf}, Incremental: p.incremental,
+		API: a, Options: daemonset.Options{Owner: p.owner, Policy: p.policyOf}, Incremental: p.incremental,
 		NoPodEvents: true, Parallelism: 1, Now: func() time.Time { return at(p.now).Time },
 	}
 	if p.steers {
@@ -107,25 +107,37 @@ func sendEvents[T any, O metav1.Object](from, to []*T, object func(*T) O, send f
 
 func (p *program) run(ctx context.Context) {
 	if p.driver == nil {
-		p.start()
+		p.start(api{program: p})
 	}
 	if p.watch(); p.now < p.due {
 		return
 	}
 	result, err := p.driver.SyncWith(ctx, key, p.plan)
 	p.checker.endSync(err)
+	p.schedule(result.RequeueAfter, err)
+}
+
+func (p *program) schedule(after time.Duration, err error) {
 	switch {
 	case err != nil:
 		p.check(errors.Is(err, errRefused) || apierrors.IsConflict(err), "a sync fails without a cause")
 		p.logf("error: %v", err)
-	case result.RequeueAfter > 0:
-		p.due = p.now + int(result.RequeueAfter.Seconds())
+	case after > 0:
+		p.due = p.now + int(after.Seconds())
 	default:
 		p.due = never
 	}
 }
 
 func (p *program) plan(o *clusterapi.Observation) (daemonset.Plan, error) {
+	plan, err := p.decide(o)
+	if err == nil {
+		p.checker.beginSync(p.now, plan.Revision, plan.Rollout)
+	}
+	return plan, err
+}
+
+func (p *program) decide(o *clusterapi.Observation) (daemonset.Plan, error) {
 	plan, err := p.driver.Plan(o)
 	if err != nil {
 		return plan, err
@@ -137,7 +149,6 @@ func (p *program) plan(o *clusterapi.Observation) (daemonset.Plan, error) {
 	}
 	p.saw("a stale cache", !slices.Equal(p.cache.pods, p.pods) || !slices.Equal(p.cache.nodes, p.nodes))
 	p.user.status = status{Rollout: *plan.Rollout, of: p.cache.spec, number: plan.Revision.Number}
-	p.checker.beginSync(p.now, plan.Revision, plan.Rollout)
 	return plan, nil
 }
 

@@ -30,7 +30,10 @@ var cases = []string{
 
 const quickSeeds = 500
 
-func TestPromises(t *testing.T) {
+func TestPromises(t *testing.T) { runSeeds(t, run, cases) }
+
+func runSeeds(t *testing.T, run func(context.Context, int, *report), cases []string) {
+	t.Helper()
 	defer debug.SetGCPercent(debug.SetGCPercent(800))
 	first, seeds := number(t, "DAEMONPLAN_FIRST_SEED", 0), number(t, "DAEMONPLAN_SEEDS", gen.Seeds(quickSeeds, 5000))
 	runs, failures := map[string]int{}, map[string][]int{}

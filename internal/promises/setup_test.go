@@ -78,6 +78,10 @@ type rules struct {
 	perZone, bake, maxFailed, deadline     int
 	closes, opens                          int // the time window; equal without one
 	manual, rollback, skipDown, keepStable bool
+
+	// Only TestMethods sets these fields.
+	steps                            []amount
+	analysis, prePull, gate, inPlace bool
 }
 
 func (c *cluster) anyRules() rules {
@@ -147,7 +151,7 @@ func (r *rules) render() policy.Spec {
 	if r.maxFailed > 0 {
 		s.MaxFailed = &policy.FailureSpec{Pods: r.maxFailed, Deadline: metav1.Duration{Duration: duration(r.deadline)}, Rollback: r.rollback}
 	}
-	return s
+	return r.withMethods(s)
 }
 
 const customBudget = 2

@@ -1,0 +1,120 @@
+package promises_test
+
+import corev1 "k8s.io/api/core/v1"
+
+// judge holds the program to what really runs. The cache excuses only what others did and the program cannot know yet.
+type judge struct {
+	number   int64                  // of the revision
+	victims  []string               // nodes that lost a working pod in this attempt
+	finished map[*template]bool     // the way back to these needs no steps
+	proven   map[*template][]string // nodes on which a template has worked, and has passed the analysis
+}
+
+func (w *world) beginSync(number int64) {
+	if number != w.number {
+		w.number, w.victims = number, nil
+	}
+	t := w.cache.spec.template
+	if count(w.cache.nodes, func(n *node) bool {
+		p := w.cache.daemonOn(n.name)
+		return n.state == up && p != nil && p.template != t
+	}) == 0 {
+		w.finished[t] = true
+	}
+}
+
+func (w *world) noteService(p *pod) {
+	w.hosts[p.node].taken = false
+	if r := w.spec.rules; !r.analysis {
+		w.proven[p.template] = with(w.proven[p.template], p.node)
+	}
+}
+
+func (w *world) limit() int {
+	return min(w.budget.of(len(w.nodes)), w.cache.spec.rules.maxUnavailable.of(len(w.nodes)))
+}
+
+// isKnownToServe reports whether the pod works, and the cache shows its running container.
+func (w *world) isKnownToServe(p *pod) bool {
+	seen := w.cache.daemonOn(p.node)
+	return w.serves(p) && seen.ready && w.cache.node(p.node).state == up &&
+		seen.object.Status.ContainerStatuses[0].ContainerID == w.containers[p.process].id
+}
+
+func (w *world) usesBudget(n *node) bool {
+	if w.serves(w.daemonOn(n.name)) || w.cache.node(n.name).state != up && w.cache.spec.rules.skipDown {
+		return false
+	}
+	seen := w.cache.daemonOn(n.name)
+	return w.hosts[n.name].taken || seen == nil || !seen.ready
+}
+
+// judgeStop judges a delete or a patch of a daemon pod.
+func (w *world) judgeStop(p *pod) {
+	r, t, h := w.cache.spec.rules, w.cache.spec.template, w.hosts[p.node]
+	w.logf("  stop %s", p.node)
+	w.check(p.template != t, "an updated pod is stopped")
+	if w.saw("a prepared node", r.gate) {
+		w.check(h.prepared != "" && h.prepared == p.request(), "a pod goes without a prepared node")
+	}
+	if w.isKnownToServe(p) {
+		if w.saw("a pulled image", r.prePull || r.inPlace) {
+			w.check(w.hasImage(p.node, t.image()), "a working pod goes before its images are there")
+		}
+		if w.now > max(w.cache.daemonOn(p.node).since, w.containers[p.process].started)+w.minReady {
+			down := count(w.nodes, w.usesBudget) + 1
+			w.saw("a full budget", down > 1 && down == w.limit())
+			w.check(down <= w.limit(), "the budget is exceeded")
+		}
+		w.victims = with(w.victims, p.node)
+		w.judgeSteps(r, t)
+	}
+	h.taken = true
+}
+
+func (w *world) judgeSteps(r *rules, t *template) {
+	fewest := count(w.nodes, func(n *node) bool { return n.name != w.flaky })
+	for i, step := range r.steps {
+		if !w.finished[t] && len(w.proven[t]) < step.of(fewest) {
+			w.saw("a full later step", i > 0 && len(w.victims) == step.of(len(w.nodes)))
+			w.check(len(w.victims) <= step.of(len(w.nodes)), "a step is exceeded")
+			return
+		}
+	}
+}
+
+func (w *world) judgePatch(p *pod, patched *corev1.Pod) {
+	w.saw("a patch", true)
+	w.saw("a patch by steering", w.steers)
+	w.saw("a patch behind a gate", p.request() != "")
+	w.saw("a second patch", p.object.Generation > 1)
+	t, c := w.byHash[patched.Labels[hashLabel]], patched.Spec.Containers[0]
+	w.check(w.cache.spec.rules.inPlace, "a pod is patched without inPlace")
+	w.check(t == w.cache.spec.template && c.Image == t.image() && c.WorkingDir == t.folder, "a patched pod differs from its revision")
+	w.judgeStop(p)
+}
+
+func (w *world) judgeRequest(p *pod) {
+	w.logf("  request %s", p.node)
+	isHeld := func(n *node) bool {
+		return n.gate != "" && w.cache.node(n.name).gate != "" || count(w.podsOn(n.name), func(p *pod) bool { return p.request() != "" }) > 0
+	}
+	w.saw("a request for a broken pod", p.unreadyUntil == never)
+	if !isHeld(w.node(p.node)) {
+		held := count(w.nodes, isHeld) + 1
+		w.saw("all gates held", held > 1 && held == w.limit())
+		w.check(held <= w.limit(), "too many nodes are held")
+	}
+}
+
+func (w *world) judgeEnd() {
+	for _, n := range w.nodes {
+		p := w.daemonOn(n.name)
+		w.check(w.serves(p) && p.template == w.spec.template, "Complete, but a node does not run the template")
+		w.check(n.gate == "" || !w.spec.rules.gate, "Complete, but a node is held")
+	}
+	for _, p := range w.pods {
+		w.check(!p.isPull(), "a pull pod leaks")
+		w.check(p.request() == "", "a request leaks")
+	}
+}
