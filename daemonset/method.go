@@ -59,7 +59,7 @@ func (ds *daemonSet) checkMethod(m rollout.Method) error {
 	case m == rollout.Method{}:
 	case ds.surge:
 		return errors.New(field + ": does not work with maxSurge; remove the field, or set maxSurge to 0")
-	case ds.obj.Spec.Template.Spec.NodeSelector[m.Gate] != "":
+	case labels.Set(ds.obj.Spec.Template.Spec.NodeSelector).Has(m.Gate):
 		return errors.New("gate: must not be a key of the nodeSelector, because its value changes")
 	case field != "gate" && ds.selector.Matches(labels.Set{PullLabel: string(ds.ref.UID)}):
 		return fmt.Errorf("%s: does not work with this spec.selector, which would match the pull pods", field)
@@ -93,7 +93,7 @@ func (c *cluster) planOutdated(plan *Plan, n *node, u *rollout.NodeUpdate) bool 
 	case len(plan.Pulls)+len(plan.Requests)+len(plan.Updates) == c.options.burst():
 		n.setReason(BurstExceeded)
 		return false
-	case m.PrePull && !requested && rollout.PullStateOf(c.pullOf(pod)) != rollout.PullDone: // a drain deletes the pull pod
+	case m.PrePull && !c.hasPulled(pod):
 		c.planPull(plan, n, pod)
 		return false
 	case m.Gate != "" && !requested:
@@ -114,6 +114,9 @@ func (c *cluster) planRequest(plan *Plan, n *node, u *rollout.NodeUpdate) {
 		return
 	}
 	pod, token := u.Pod.Object, c.attempt.Token(u.Pod.Object)
+	if c.hasPulled(pod) {
+		token += pulledSuffix
+	}
 	patch := podPatch(pod, fields{rollout.RequestLabel: token}, fields{rollout.RequestTimeAnnotation: c.now.UTC().Format(time.RFC3339)}, nil)
 	plan.Requests = append(plan.Requests, GateRequest{Node: n.name, Pod: refTo(&pod.ObjectMeta), Token: token, Patch: patch})
 	n.setReason(GateClosed)

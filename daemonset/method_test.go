@@ -95,6 +95,18 @@ func TestMethodOrder(t *testing.T) {
 	r.expectPhase("", "Complete")
 }
 
+func TestMethodPullsForARecoveredPod(t *testing.T) {
+	r := newRig(t, "{gate: drained, prePull: true}")
+	r.release("agent:2")
+	r.change("a", crashPod)
+	r.expect("request a")
+	r.change("a", func(p *corev1.Pod) { p.Status.Conditions[0].Status = corev1.ConditionTrue })
+	r.open("a")
+	r.expect("pull a")
+	r.change("pull a", r.start)
+	r.expect("delete a")
+}
+
 func TestMethodInvalid(t *testing.T) {
 	surge := func(ds *appsv1.DaemonSet) {
 		ds.Spec.UpdateStrategy = rollingUpdate(intstr.FromInt(0), intstr.FromInt(1))

@@ -20,8 +20,9 @@ import (
 const PullLabel = "daemonplan.dev/pull-for"
 
 const (
-	pullCommand = "/dev/null/daemonplan-pull" // no image can contain it, because the runtime supplies /dev/null
-	pullRetry   = time.Minute                 // from the creation of a rejected pull pod to its deletion
+	pullCommand  = "/dev/null/daemonplan-pull" // no image can contain it, because the runtime supplies /dev/null
+	pullRetry    = time.Minute                 // from the creation of a rejected pull pod to its deletion
+	pulledSuffix = "-p"                        // of a token; it remembers the pull, because a drain deletes the pull pod
 )
 
 // PodPull is a pod to create that pulls the new images on a node. It starts no program. The outdated pod owns it, so that
@@ -85,21 +86,21 @@ func (c *cluster) needsImages(n *node, outdated *corev1.Pod) bool {
 	return slices.ContainsFunc(imagesOf(c.specFor(n)), func(image string) bool { return !slices.Contains(has, image) })
 }
 
-// planPull creates the pull pod for an outdated pod, or deletes a rejected one so that the next plan tries again.
+// planPull creates the pull pod for an outdated pod, unless it exists.
 func (c *cluster) planPull(plan *Plan, n *node, outdated *corev1.Pod) {
 	if n.outcome.update.HasFailedPull() {
 		n.setReason(PullFailed)
 	}
 	n.setReason(Pulling)
-	switch pull := c.pullOf(outdated); {
-	case pull == nil:
+	if c.pullOf(outdated) == nil {
 		plan.Pulls = append(plan.Pulls, PodPull{Node: n.name, Pod: c.pullPod(n, outdated)})
-	case rollout.PullStateOf(pull) != rollout.PullRejected:
-	case pull.CreationTimestamp.Add(pullRetry).After(c.now):
-		plan.NextChange = earlier(plan.NextChange, planTime(pull.CreationTimestamp.Add(pullRetry)))
-	default:
-		c.planPullDelete(plan, pull)
 	}
+}
+
+// hasPulled reports whether the node has the new images. A request alone is no proof, because an unready pod gets one without a pull.
+func (c *cluster) hasPulled(outdated *corev1.Pod) bool {
+	return rollout.PullStateOf(c.pullOf(outdated)) == rollout.PullDone ||
+		c.rollout.Attempt.IsRequested(outdated) && strings.HasSuffix(outdated.Labels[rollout.RequestLabel], pulledSuffix)
 }
 
 // pullPod copies what registries and admission check. It has no labels of the template, so that no Service selects it.
@@ -133,12 +134,18 @@ func (c *cluster) pullPod(n *node, outdated *corev1.Pod) *corev1.Pod {
 }
 
 // planPullCleanup deletes the pull pods whose pod is no longer outdated or is terminating. With CRI-O they never end, and could
-// take the place of the new pod.
+// take the place of the new pod. It also deletes rejected ones to try again, unless they show why the attempt has failed.
 func (c *cluster) planPullCleanup(plan *Plan) {
 	for _, name := range slices.Sorted(maps.Keys(c.pulls)) {
 		pull := c.pulls[name]
 		n := c.index[pull.Spec.NodeName]
-		if n == nil || !slices.ContainsFunc(n.pods, func(p pod) bool { return p.outdated() && c.pullOf(p.obj) == pull }) {
+		switch retry := pull.CreationTimestamp.Add(pullRetry); {
+		case n == nil || !slices.ContainsFunc(n.pods, func(p pod) bool { return p.outdated() && c.pullOf(p.obj) == pull }):
+			c.planPullDelete(plan, pull)
+		case rollout.PullStateOf(pull) != rollout.PullRejected || len(c.attempt.Record.Failed) > 0:
+		case retry.After(c.now):
+			plan.NextChange = earlier(plan.NextChange, planTime(retry))
+		default:
 			c.planPullDelete(plan, pull)
 		}
 	}

@@ -70,6 +70,17 @@ func TestMethodPull(t *testing.T) {
 			r.expectPhase("", "TooManyFailed")
 			done(r)
 		}, "delete a"},
+		{"a rejection on the way back", func(r *rig) {
+			done(r)
+			r.expect("delete a")
+			r.expect("create a, delete pull a")
+			r.setPolicy("{prePull: true, maxFailed: {pods: 1, deadline: 5m}}")
+			r.release("agent:1")
+			r.expect("pull a")
+			report("Failed")(r)
+			r.now = r.now.Add(time.Minute)
+			r.expect("delete pull a")
+		}, "pull a"},
 		{"cleanup", func(r *rig) { done(r); r.expect("delete a") }, "create a, delete pull a"},
 		{"an undo", func(r *rig) { r.release("agent:1") }, "delete pull a"},
 		{"another revision", func(r *rig) { done(r); r.release("agent:3") }, "delete pull a, pull a"},

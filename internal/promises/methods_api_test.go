@@ -89,6 +89,9 @@ func (a methodAPI) patched(ref daemonset.Ref, patch []byte) (*pod, *corev1.Pod, 
 	if err != nil {
 		return nil, nil, err
 	}
+	if a.now < calm && a.chance(3) { // another client writes first
+		a.w.change(p, func(changed *pod) { p = changed })
+	}
 	o := &corev1.Pod{}
 	err = json.Unmarshal(must(strategicpatch.StrategicMergePatch(must(json.Marshal(p.object)), patch, o)), o)
 	if a.saw("a conflict of a pod", o.ResourceVersion != p.object.ResourceVersion) {

@@ -22,7 +22,7 @@ const (
 )
 
 func TestMethods(t *testing.T) {
-	runSeeds(t, runMethods, []string{
+	runSeeds(t, 250, runMethods, []string{
 		"Complete", "AwaitingAnalysis", "AnalysisFailed", "PullFailed", "TooManyFailed", "Paused",
 		"steering", "an incremental Driver", "a Driver that loads everything", "a crash", "a stale cache", "a rollback",
 		"a full budget", "a full later step", "a pulled image", "a prepared node", "all gates held", "a request for a broken pod",

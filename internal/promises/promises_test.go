@@ -28,11 +28,9 @@ var cases = []string{
 	"a rollback", "a return to the previous revision", "a repair on the way back", "a repair outside the window",
 }
 
-const quickSeeds = 500
+func TestPromises(t *testing.T) { runSeeds(t, 500, run, cases) }
 
-func TestPromises(t *testing.T) { runSeeds(t, run, cases) }
-
-func runSeeds(t *testing.T, run func(context.Context, int, *report), cases []string) {
+func runSeeds(t *testing.T, quickSeeds int, run func(context.Context, int, *report), cases []string) {
 	t.Helper()
 	defer debug.SetGCPercent(debug.SetGCPercent(800))
 	first, seeds := number(t, "DAEMONPLAN_FIRST_SEED", 0), number(t, "DAEMONPLAN_SEEDS", gen.Seeds(quickSeeds, 5000))

@@ -28,7 +28,7 @@ func TestMethodFields(t *testing.T) {
 	}
 	for text, want := range map[string]string{
 		"steps: [0]":                     `steps\[0\]`,
-		"steps: [101%]":                  `steps\[0\]`,
+		"steps: [many]":                  `steps\[0\]`,
 		"steps: [2, 2]":                  `steps\[1\].*larger`,
 		"steps: [50%, 3, 10%]":           `steps\[2\].*larger`,
 		"analysis: external":             "analysis.*steps",
