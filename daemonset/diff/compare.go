@@ -142,10 +142,10 @@ const (
 // node adds a node to the report.
 func (c *comparison) node(name string) {
 	before, existed := c.before.plan.Node(name)
-	after, exists := c.after.plan.Node(name)
+	after, _ := c.after.plan.Node(name)
 	n := Node{
 		Name: name, Before: before.Placement.Decision, After: after.Placement.Decision,
-		Now: c.after.Changed[name], Reason: after.Reason, Was: before.Reason, Until: after.Until,
+		Now: c.after.Changed[name], Reason: after.Reason, Was: before.Reason, Until: after.Until, Method: after.Method,
 	}
 	n.Effect, n.Pods = c.effect(&before, &after)
 	switch n.Effect {
@@ -154,6 +154,8 @@ func (c *comparison) node(name string) {
 		return
 	case Replaced:
 		c.report.Template.Replaced++
+	case Patched:
+		c.report.Template.Patched++
 	case Outdated:
 		c.report.Template.Outdated++
 	case Added, NowEligible:
@@ -163,17 +165,20 @@ func (c *comparison) node(name string) {
 			n.Because = []string{nodeAdded}
 		}
 	case Removed, NoLongerEligible:
-		switch {
-		case c.after.ds == nil:
-			n.Because = []string{daemonSetDeleted}
-		case !exists:
-			n.Because = []string{nodeDeleted}
-		default:
-			n.Because = c.after.findings(&after)
-		}
+		n.Because = c.after.whyRemoved(&after)
 	case Kept, Delayed, StartsNow, Changed: // the reasons of the plans say why
 	}
 	c.report.Nodes = append(c.report.Nodes, n)
+}
+
+func (s *side) whyRemoved(report *daemonset.NodeReport) []string {
+	switch {
+	case s.ds == nil:
+		return []string{daemonSetDeleted}
+	case report.Name == "":
+		return []string{nodeDeleted}
+	}
+	return s.findings(report)
 }
 
 // effect returns what the change does on a node, and to which pods. The effect is empty if there is none. Of several
@@ -183,10 +188,18 @@ func (c *comparison) effect(before, after *daemonset.NodeReport) (Effect, []stri
 		return effect, pods
 	}
 	if effect, pods := c.updateEffect(before, after); effect != "" && after.Placement.Decision.ShouldRun() {
+		if effect == Replaced && patches(after) {
+			effect = Patched
+		}
 		return effect, pods
 	}
-	return c.timeEffect(before, after)
+	if effect, pods := c.timeEffect(before, after); effect != "" || equality.Semantic.DeepEqual(before.Method, after.Method) {
+		return effect, pods
+	}
+	return Changed, podNames(after)
 }
+
+func patches(report *daemonset.NodeReport) bool { return report.Method != nil && report.Method.InPlace }
 
 func (c *comparison) eligibilityEffect(before, after *daemonset.NodeReport) (Effect, []string) {
 	pods := podNames(after)

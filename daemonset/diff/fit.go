@@ -35,6 +35,12 @@ func CheckFit(after daemonset.Snapshot, o daemonset.Options) (Fit, error) {
 	if err != nil || s.ds == nil {
 		return Fit{}, err
 	}
+	isPull := func(pod *corev1.Pod) bool { // it leaves before the new pod comes
+		ds, ok := daemonset.PullFor(pod)
+		return ok && ds == s.plan.DaemonSetRef
+	}
+	after.Objects.Pods = slices.DeleteFunc(slices.Clone(after.Objects.Pods), isPull)
+	after.Objects.OtherPods = slices.DeleteFunc(slices.Clone(after.Objects.OtherPods), isPull)
 	cluster := capacity.New(after, s.ownsPod())
 	pod := cluster.ForTemplate(&s.ds.Spec.Template.Spec)
 	surges := s.strategy().MaxSurge > 0 && o.Surge != daemonset.SurgeOrReplace
@@ -75,9 +81,9 @@ func (s *side) ownsPod() func(*corev1.Pod) bool {
 	}
 }
 
-// needsRoom reports whether the node is eligible, and no updated pod is bound to it.
+// needsRoom reports whether the node is eligible, and no updated pod is bound to it. A patched pod keeps its room.
 func (s *side) needsRoom(report *daemonset.NodeReport) bool {
-	return report.Placement.Decision.ShouldRun() && !slices.ContainsFunc(report.Pods, func(p daemonset.PodReport) bool {
+	return report.Placement.Decision.ShouldRun() && !patches(report) && !slices.ContainsFunc(report.Pods, func(p daemonset.PodReport) bool {
 		return p.Updated && p.State == daemonset.Live && s.Pods[p.Ref].Spec.NodeName != ""
 	})
 }

@@ -17,11 +17,12 @@ const (
 	Removed          Effect = "Removed"          // the pod is deleted, and the node gets no other
 	NoLongerEligible Effect = "NoLongerEligible" // the node is no longer eligible; an existing pod stays
 	Replaced         Effect = "Replaced"         // the pod will now be replaced
+	Patched          Effect = "Patched"          // the pod will now be updated in place
 	Outdated         Effect = "Outdated"         // the pod becomes outdated, and OnDelete leaves it until a user deletes it
 	Kept             Effect = "Kept"             // the pod would have been replaced or deleted, and now stays
 	Delayed          Effect = "Delayed"          // a change that would have happened now must wait
 	StartsNow        Effect = "StartsNow"        // a change that had to wait happens now
-	Changed          Effect = "Changed"          // the node has other pods, or waits for another reason
+	Changed          Effect = "Changed"          // the node has other pods or another method, or waits for another reason
 )
 
 // Report says what a change does.
@@ -42,6 +43,7 @@ type Template struct {
 	After    string `json:"after,omitempty"`    // name of the new revision
 	Rollback bool   `json:"rollback,omitempty"` // the new revision is in the history
 	Replaced int    `json:"replaced"`           // nodes with the effect Replaced
+	Patched  int    `json:"patched,omitempty"`  // nodes with the effect Patched
 	Outdated int    `json:"outdated,omitempty"` // nodes with the effect Outdated
 }
 
@@ -67,6 +69,9 @@ type Node struct {
 	Reason  daemonset.Reason   `json:"reason,omitempty"`  // in the plan after the change
 	Was     daemonset.Reason   `json:"was,omitempty"`     // in the plan before the change
 	Until   time.Time          `json:"until,omitzero"`    // when the wait ends by itself; zero if a change in the cluster must end it
+
+	// Method says how the outdated pod is updated after the change. It is nil if the rollout policy has no method.
+	Method *daemonset.NodeMethod `json:"method,omitempty"`
 }
 
 // Count is the number of nodes with an effect.
@@ -79,7 +84,7 @@ type Count struct {
 // Counts returns the number of nodes for each effect that occurs, in the order of the constants.
 func (r Report) Counts() []Count {
 	var counts []Count
-	for _, effect := range []Effect{Added, NowEligible, Removed, NoLongerEligible, Replaced, Outdated, Kept, Delayed, StartsNow, Changed} {
+	for _, effect := range []Effect{Added, NowEligible, Removed, NoLongerEligible, Replaced, Patched, Outdated, Kept, Delayed, StartsNow, Changed} {
 		c := Count{Effect: effect}
 		for i := range r.Nodes {
 			if n := &r.Nodes[i]; n.Effect == effect {

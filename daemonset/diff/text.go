@@ -54,12 +54,15 @@ func (r *Report) templateText() string {
 	case t.Changed:
 		text = fmt.Sprintf("template: changed, revision %s -> %s", t.Before, t.After)
 	}
+	if t.Patched > 0 {
+		text += "; pods are patched in place on " + plain.Count(t.Patched, "node")
+	}
 	switch {
 	case t.Replaced > 0:
 		text += "; pods are replaced on " + plain.Count(t.Replaced, "node")
 	case t.Outdated > 0:
 		text += "; outdated pods stay on " + plain.Count(t.Outdated, "node") + " until a user deletes them"
-	case t.Changed:
+	case t.Changed && t.Patched == 0:
 		text += "; no additional pod is replaced"
 	}
 	return text
@@ -87,7 +90,7 @@ func (s Strategy) text() string {
 
 // groupKey returns the same text for all nodes with the same effect for the same reasons.
 func (n *Node) groupKey() string {
-	return fmt.Sprint(n.Effect, n.Now, n.Reason, n.Was, n.Before, n.After, n.Because, len(n.Pods) > 0)
+	return fmt.Sprint(n.Effect, n.Now, n.Reason, n.Was, n.Before, n.After, n.Because, len(n.Pods) > 0, n.Method)
 }
 
 // groupText describes a group. It lists the names of pods only for a single node.
@@ -111,6 +114,9 @@ func groupText(group []Node, limit int) string {
 	}
 	if len(group) == 1 && len(n.Pods) > 0 {
 		text += ", pod " + strings.Join(n.Pods, " and ")
+	}
+	if n.Method != nil {
+		text += "; method: " + n.Method.String()
 	}
 	return text
 }

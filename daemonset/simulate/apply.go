@@ -30,7 +30,7 @@ func (s *simulation) apply(plan daemonset.Plan) (changed bool) {
 	for _, c := range plan.Creates {
 		s.create(plan, c)
 	}
-	changed = changed || plan.Reason == daemonset.RevisionCollision || len(plan.Claims)+len(plan.Relabels)+len(plan.Creates) > 0
+	changed = changed || plan.Reason == daemonset.RevisionCollision || len(plan.Claims)+len(plan.Relabels)+len(plan.Creates)+methodWrites(plan) > 0
 	for _, d := range plan.Deletes {
 		changed = s.delete(d) || changed
 	}
@@ -158,6 +158,9 @@ func (s *simulation) newName() string {
 // delete deletes a pod. It returns false if the pod was terminating already.
 func (s *simulation) delete(d daemonset.PodDelete) bool {
 	s.countWrite("pods", "delete")
+	if p := s.pulls[d.Pod.Name]; p != nil {
+		return s.removePull(p)
+	}
 	return s.terminate(s.pods[d.Pod.Name], d.Reason)
 }
 

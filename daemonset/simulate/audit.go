@@ -16,6 +16,7 @@ type Rule string
 
 // The rules. Nodes that the rollout policy exempts do not count in MaxUnavailable, MaxSurge and PolicyBudget. A node starts
 // to update when the plan deletes its only pod, which is outdated, or creates another pod next to it.
+// A patch in place counts as a delete. With a gate, the request is the start. Pull pods do not count.
 //
 // With a policy, a node that the update has reached counts even if it is tainted. A pod that can have taken its node down is
 // repaired without a stage or a budget.
@@ -38,6 +39,9 @@ const (
 	// PolicyBudget: if nodes with an available pod start, at most Pace.Budget nodes are then unavailable or have a surge pod.
 	// In each group, Pace.PerGroup is the limit. Briefly unready pods wait while reached nodes fill the budget.
 	PolicyBudget Rule = "PolicyBudget"
+	// PolicyMethod: an available pod stays until its node has pulled the new images, and any outdated pod until its gate is open.
+	// After a request, at most maxUnavailable nodes are held.
+	PolicyMethod Rule = "PolicyMethod"
 	// WayBack: on the way back to a stable revision, a plan without changes of pods leaves no broken pod that it can replace.
 	WayBack Rule = "WayBack"
 )
@@ -53,7 +57,7 @@ type Violation struct {
 }
 
 // Audit checks any plan for a snapshot against the rules. It returns nil if the plan follows them. Audit counts pods and
-// nodes itself. It reads only the creates, the deletes and the current revision of the plan, and with o.Scheduling also which
+// nodes itself. It reads only the changes of pods and the current revision of the plan, and with o.Scheduling also which
 // nodes are eligible. From the record of a rollout it takes the start, the stable revisions and the chosen nodes. It
 // checks the evidence for each stage that the plan passes.
 //
@@ -107,15 +111,16 @@ type audit struct {
 // nodeChange contains the changes of a plan on one node.
 type nodeChange struct {
 	creates int
-	stable  bool // a new pod has the stable template
-	deletes []*pod
+	stable  bool   // a new pod has the stable template
+	deletes []*pod // including patched pods
+	request bool   // the outdated pod gets a request for the gate
 }
 
 // audit checks the next plan against the rules.
 func (s *simulation) audit(plan daemonset.Plan) []Violation {
 	s.followAttempt(plan)
 	a := audit{attempt: s.attempt, nodes: s.views(), used: map[string]int{}, sizes: map[string]int{}}
-	a.idle = len(plan.Creates)+len(plan.Deletes) == 0 && plan.Reason == "" && plan.Rollout != nil &&
+	a.idle = len(plan.Creates)+len(plan.Deletes)+methodWrites(plan) == 0 && plan.Reason == "" && plan.Rollout != nil &&
 		plan.Rollout.Phase != rollout.Phase(daemonset.UnreadableRecord) && plan.Rollout.Phase != rollout.Phase(daemonset.InvalidPolicy)
 	eligible := 0
 	for _, n := range s.nodes {
@@ -134,7 +139,7 @@ func (s *simulation) audit(plan daemonset.Plan) []Violation {
 			a.addStart(v, change)
 		}
 	}
-	return append(s.checkPolicy(&a), s.checkStrategy(&a)...)
+	return slices.Concat(s.checkPolicy(&a), s.checkMethod(&a, changes), s.checkStrategy(&a))
 }
 
 // followAttempt keeps simulation.attempt current.
@@ -162,13 +167,20 @@ func (s *simulation) changesOf(plan daemonset.Plan, a *audit) map[*node]nodeChan
 		change.stable = a.keepsStable() && c.Template != nil && hashOf(c.Template.Labels) != plan.Revision.Hash
 		changes[n] = change
 	}
-	for _, d := range plan.Deletes {
-		if p := s.pods[d.Pod.Name]; p != nil && p.node != nil {
+	stop := func(ref daemonset.Ref) {
+		if p := s.pods[ref.Name]; p != nil && p.node != nil {
 			change := changes[p.node]
 			change.deletes = append(change.deletes, p)
 			changes[p.node] = change
 		}
 	}
+	for _, d := range plan.Deletes {
+		stop(d.Pod)
+	}
+	for _, u := range plan.Updates {
+		stop(u.Pod)
+	}
+	s.addRequests(changes, plan.Requests)
 	return changes
 }
 
@@ -182,7 +194,7 @@ func (a *audit) needsBudget(v *view) bool {
 
 // addNode counts an eligible or reached node before the plan.
 func (a *audit) addNode(v *view) {
-	isOutdated := !v.hasUpdated() && (v.count.total() > 0 || a.keepsStable())
+	isOutdated := !v.hasUpdated() && !v.requested && (v.count.total() > 0 || a.keepsStable())
 	a.progress.Desired++
 	a.progress.Outdated += toInt(isOutdated)
 	if !v.counts() {
@@ -250,6 +262,7 @@ func (a *audit) addCreates(v *view, change nodeChange) {
 // addStart adds a changed node if the update starts there.
 func (a *audit) addStart(v *view, change nodeChange) {
 	switch {
+	case v.requested: // it has started already
 	case v.wanted && v.count.total() == 1 && v.count.outdated == 1:
 		a.starting = append(a.starting, v)
 	case a.keepsStable() && v.count.total() == 0 && change.creates > 0 && !change.stable:

@@ -24,6 +24,8 @@ type view struct {
 	reached          bool // the update can be the cause of a problem on the node
 	skipped          bool // the rules leave out the node, except for repairs
 	broken           bool // an outdated pod is broken
+	pulled           bool // the policy pulls first, and the node has the new images
+	held, requested  bool // the node has a request or the label of the gate; the request applies to this attempt
 	failing          bool // the node is reached, and an updated pod is broken
 }
 
@@ -37,6 +39,8 @@ func (v *view) available() bool { return v.count.ready && (!v.reached || !v.down
 
 // done reports whether the node has an available updated pod and no other.
 func (v *view) done() bool { return v.available() && v.hasUpdated() && v.count.total() == 1 }
+
+func (v *view) baked() bool { return v.done() && !v.down && !v.terms.Pending }
 
 // views returns all nodes. With a policy, a removed node counts while it has a pod.
 func (s *simulation) views() []view {
@@ -94,12 +98,13 @@ func (s *simulation) readPods(v *view) {
 	v.reached = !v.terms.Exempt && !v.downBefore && a.reaches(v, pods)
 	v.broken = slices.ContainsFunc(pods, func(p rollout.Pod) bool { return !p.Updated && s.isBroken(p, outage) })
 	v.failing = v.reached && slices.ContainsFunc(pods, func(p rollout.Pod) bool { return p.Updated && s.isBroken(p, outage) })
+	s.readMethod(v, pods)
 	if a.skips(v) {
 		v.skipped, v.terms.Exempt = true, true
 	}
 }
 
-func (a *attempt) skips(v *view) bool { return a.Rules.SkipDown && v.down && !v.reached }
+func (a *attempt) skips(v *view) bool { return a.Rules.SkipDown && v.down && !v.reached && !v.held }
 
 // reaches reports whether the update has changed the node, whatever its taints are.
 func (a *attempt) reaches(v *view, pods []rollout.Pod) bool {
@@ -110,7 +115,7 @@ func (a *attempt) reaches(v *view, pods []rollout.Pod) bool {
 		return v.wanted || v.chosen || !v.works()
 	}
 	return slices.ContainsFunc(pods, func(p rollout.Pod) bool {
-		return p.Updated && !p.Terminating && (!a.IsWayBack() || !p.Object.CreationTimestamp.Time.Before(a.Record.Started))
+		return p.Updated && !p.Terminating && (!a.IsWayBack() || !rollout.UpdatedAt(p.Object).Before(a.Record.Started))
 	})
 }
 

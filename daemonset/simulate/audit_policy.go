@@ -79,7 +79,7 @@ func (s *simulation) checkUnready(a *audit) []Violation {
 
 // checkWayBack checks that an idle plan leaves no broken pod on the way back. With surge, a new pod can lack room.
 func (s *simulation) checkWayBack(a *audit, pace rollout.Pace) []Violation {
-	isLimited := pace.Partition > 0 || pace.Canary > 0 || pace.InOrder
+	isLimited := pace.Partition > 0 || pace.Canary > 0 || pace.InOrder || a.Rules.Method.Gate != ""
 	if !a.idle || !a.IsWayBack() || isLimited || a.budget.MaxSurge > 0 {
 		return nil
 	}

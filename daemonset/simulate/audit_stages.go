@@ -45,7 +45,7 @@ func (a *audit) hasEvidence(stage *rollout.Stage) bool {
 		case v.failing:
 			return false
 		case !v.counts() || !a.isMember(v, stage):
-		case v.done() && !v.down && !v.terms.Pending:
+		case v.baked() && !a.lacksVerdict(v):
 			baked++
 		default:
 			awaited += toInt(a.waitsFor(v, stage))
@@ -89,11 +89,13 @@ func (s *simulation) checkStages(a *audit) []Violation {
 	if stage == nil {
 		return nil
 	}
+	// The record does not say which step chose a node, so the size of the open step limits all of them.
+	passed := slices.DeleteFunc(slices.Clone(a.Rules.Stages[:a.passed]), func(p *rollout.Stage) bool { return p.Selector == nil && stage.Selector == nil })
 	var members, others []string
 	early := toInt(a.disrupted == 0) // one broken pod can free the budget
 	for _, v := range a.starting {
 		switch {
-		case a.repairs(v) || a.belongsToAny(v, a.Rules.Stages[:a.passed]):
+		case a.repairs(v) || a.belongsToAny(v, passed):
 		case v.broken && early > 0 && !a.isMember(v, stage):
 			early--
 		case a.canJoin(v, stage):
@@ -130,7 +132,7 @@ func (a *audit) room(stage *rollout.Stage) int {
 	if stage.Nodes.StrVal == "" && len(a.Record.Chosen)-size > size { // a percentage can have been more nodes
 		return 0
 	}
-	return max(0, size-a.countNodes(func(v *view) bool { return v.reached && (v.chosen || !a.recorded && !a.isNew(v)) }))
+	return max(0, size-a.countNodes(func(v *view) bool { return (v.reached || v.requested) && (v.chosen || !a.recorded && !a.isNew(v)) }))
 }
 
 // tooManyFailed reports whether maxFailed stops the update. A removed node stays failed.
@@ -141,7 +143,7 @@ func (a *audit) tooManyFailed() bool {
 	added := a.countNodes(func(v *view) bool { return v.failing && !listed(a.failed, v.obj.Name) })
 	failed, limit := len(a.failed)+added, a.Rules.MaxFailed.Pods
 	for i := range a.nodes {
-		failed -= toInt(a.nodes[i].done() && listed(a.failed, a.nodes[i].obj.Name))
+		failed -= toInt((a.nodes[i].done() || a.nodes[i].pulled && a.nodes[i].count.outdated > 0) && listed(a.failed, a.nodes[i].obj.Name))
 	}
 	if stage := a.openStage(); stage != nil && stage.Selector == nil && a.passed == 0 {
 		limit = min(limit, a.size(stage))

@@ -7,5 +7,6 @@
 //
 // A simulation repeats three steps. It runs the tasks of the scheduler and the kubelets that are due (tasks.go, room.go), with the
 // faults of the model (pod_faults.go, node_changes.go). It syncs (run.go, apply.go). Then it advances the clock to the next task.
+// Update methods are in pull.go and patch.go, and the gate program and the analysis in programs.go.
 // [Audit] checks the plan of each sync (audit.go).
 package simulate

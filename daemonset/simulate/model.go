@@ -29,6 +29,16 @@ type Model struct {
 	Start DurationRange `json:"start"` // from there until the pod is ready
 	Stop  DurationRange `json:"stop"`  // from the deletion of a running pod until it has terminated
 
+	// Pull is how long a node pulls the images that none of its pods had. Without a pull pod, it comes before Start.
+	Pull DurationRange `json:"pull,omitzero"`
+	// PullFailureRate is the share of nodes that cannot pull these images. 1 simulates a bad tag.
+	PullFailureRate float64 `json:"pullFailureRate,omitempty"`
+	// Gate is how long the program of a gate prepares a node. It releases the node when the new pod is available. Zero means
+	// that it never answers.
+	Gate time.Duration `json:"gate,omitempty"`
+	// Verdict is how long a stage awaits its analysis until its available pods pass. Zero means that no verdict comes.
+	Verdict time.Duration `json:"verdict,omitempty"`
+
 	// FailureRate is the share of pods that fail instead of becoming ready, from 0 to 1.
 	FailureRate float64 `json:"failureRate"`
 	// StuckRate is the share of nodes on which new pods never become ready, for example because the kubelet cannot pull
@@ -41,7 +51,7 @@ type Model struct {
 	NodeNotReadyRate float64 `json:"nodeNotReadyRate,omitempty"`
 	// CrashRate is the share of nodes on which a new pod crashes three times, each time after 30 to 120 seconds. Then it works.
 	CrashRate float64 `json:"crashRate,omitempty"`
-	// SlowRate is the share of nodes on which Start and Stop take SlowFactor times as long.
+	// SlowRate is the share of nodes on which Pull, Start and Stop take SlowFactor times as long.
 	SlowRate float64 `json:"slowRate"`
 	// SlowFactor has no effect if it is below 2.
 	SlowFactor int `json:"slowFactor"`
@@ -92,6 +102,10 @@ func (m Model) check() error {
 		{"start.max", m.Start.Max},
 		{"stop.min", m.Stop.Min},
 		{"stop.max", m.Stop.Max},
+		{"pull.min", m.Pull.Min},
+		{"pull.max", m.Pull.Max},
+		{"gate", m.Gate},
+		{"verdict", m.Verdict},
 		{"period", m.Period},
 		{"removeAfter", m.RemoveAfter},
 	} {
@@ -104,6 +118,7 @@ func (m Model) check() error {
 		value float64
 	}{
 		{"failureRate", m.FailureRate},
+		{"pullFailureRate", m.PullFailureRate},
 		{"stuckRate", m.StuckRate},
 		{"nodeLossRate", m.NodeLossRate},
 		{"nodeNotReadyRate", m.NodeNotReadyRate},

@@ -44,6 +44,9 @@ type node struct {
 	count    podCount // of pods
 	result   Node
 
+	images    []string // that the node has pulled
+	preparing string   // the last request that the gate program has seen
+
 	rejections int      // of new pods, by the kubelet
 	victims    []string // see Preemption.Pods
 }

@@ -115,6 +115,7 @@ func (s *simulation) join(like *node) {
 		Name: obj.Name, UID: types.UID("simulated-" + obj.Name), Labels: obj.Labels, CreationTimestamp: metav1.NewTime(s.clock()),
 	}
 	metav1.SetMetaDataLabel(&obj.ObjectMeta, corev1.LabelHostname, obj.Name)
+	delete(obj.Labels, s.policy.Rules.Method.Gate)
 	obj.Spec.Unschedulable = false
 	s.putNode(obj, corev1.ConditionTrue)
 	n := s.addNode(obj, s.matcher.Decide(obj).ShouldRun())

@@ -1,6 +1,7 @@
 package simulate
 
 import (
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -51,6 +52,11 @@ func (s *simulation) restart(p *pod) bool {
 	p.restarts++
 	p.node.result.Broken = p.restarts < crashes
 	s.update(p, func(obj *corev1.Pod) {
+		if c := slices.Clone(obj.Status.ContainerStatuses); len(c) > 0 && c[0].ContainerID != "" { // a patch needs the IDs
+			c[0].RestartCount++
+			obj.Status.ContainerStatuses = c
+			return
+		}
 		obj.Status.ContainerStatuses = []corev1.ContainerStatus{{RestartCount: p.restarts}}
 		if len(obj.Spec.Containers) > 0 {
 			obj.Status.ContainerStatuses[0].Name = obj.Spec.Containers[0].Name

@@ -24,6 +24,8 @@ const (
 	joinTime
 	nodeLeaves
 	leaveTime
+	pullTime
+	pullFails
 )
 
 // random returns a random number for a purpose. It depends only on the arguments, so that a change on one node does not

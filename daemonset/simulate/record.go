@@ -111,7 +111,7 @@ func (s *simulation) finish(early Outcome, strategy appsv1.DaemonSetUpdateStrate
 	case complete && !s.hasHiddenDamage(plan.Rollout):
 		s.result.Outcome = Complete
 	}
-	s.result.Capacity = s.capacityAtEnd()
+	s.result.Capacity = s.capacityAtEnd(plan)
 	return s.result, nil
 }
 
@@ -129,7 +129,7 @@ func (s *simulation) waits(plan daemonset.Plan) (waits []Wait, leftOut bool) {
 	for i := range plan.Nodes {
 		n := s.node(plan.Nodes[i].Name)
 		reason := cmp.Or(plan.Nodes[i].Reason, plan.Reason)
-		if n.complete() || n.state() == Idle || !n.desired && reason == daemonset.Misscheduled {
+		if n.complete() && reason != daemonset.GateHeld || n.state() == Idle || !n.desired && reason == daemonset.Misscheduled {
 			continue
 		}
 		if reason == daemonset.Misscheduled { // the taint is only a consequence of the new pod

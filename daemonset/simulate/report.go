@@ -2,15 +2,55 @@ package simulate
 
 import (
 	"fmt"
+	"slices"
 	"strings"
+	"time"
 
+	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
+	"github.com/daemonplan/daemonplan/rollout"
 )
 
 // Report is [Summary] with Result.Capacity, and with a first line that makes sense alone. It is for people, and its words
 // can change.
-func Report(r Result) string { return summary(r, outcomeDetail(r), r.Capacity.text()) }
+func Report(r Result) string {
+	return summary(r, outcomeDetail(r)+phaseDetail(r), methodText(r)+r.Capacity.text())
+}
+
+// phaseDetail names the phases in which an update stalls although all pods can be available.
+func phaseDetail(r Result) string {
+	if r.Rollout == nil || !slices.Contains([]rollout.Phase{rollout.AwaitingAnalysis, rollout.AnalysisFailed, rollout.Phase(daemonset.PullFailed)}, r.Rollout.Phase) {
+		return ""
+	}
+	return ", " + string(r.Rollout.Phase)
+}
+
+// methodText counts the events of the update method, and returns the longest time for which a node was unavailable.
+func methodText(r Result) (text string) {
+	events, longest := map[EventType]int{}, time.Duration(0)
+	for _, n := range r.Nodes {
+		for _, e := range n.Events {
+			events[e.Type]++
+		}
+		down, end := time.Duration(0), r.Duration
+		for _, p := range slices.Backward(n.States) {
+			if !p.State.Available() && p.State != Idle {
+				down += end - p.From
+			}
+			end = p.From
+		}
+		longest = max(longest, down)
+	}
+	if events[Pulling]+events[Requested]+events[Patched] > 0 {
+		text = fmt.Sprintf("method     %s, %s, %d patched in place, %d deleted\n",
+			count(events[Pulling], "pull pod"), count(events[Requested], "gate request"), events[Patched], events[Deleted])
+	}
+	if r.Outcome == Complete && (text != "" || r.Model.Pull != DurationRange{}) {
+		text += fmt.Sprintf("downtime   at most %s on a node\n", longest)
+	}
+	return text
+}
 
 // outcomeDetail returns what the number of complete nodes does not say about the outcome.
 func outcomeDetail(r Result) string {

@@ -108,7 +108,7 @@ type Write struct {
 // AuditResult is the result of [Audit] for all plans.
 type AuditResult struct {
 	Budget     Budget      `json:"budget"`
-	Plans      int         `json:"steps"` // plans that create or delete pods
+	Plans      int         `json:"steps"` // plans that create, delete or update pods
 	Violations []Violation `json:"violations,omitempty"`
 }
 
@@ -172,6 +172,11 @@ const (
 	Adopted   EventType = "Adopted"
 	Crashed   EventType = "Crashed"  // see Model.CrashRate
 	NotReady  EventType = "NotReady" // see Model.UnreadyRate
+
+	Pulling   EventType = "Pulling"   // a pull pod is created
+	Pulled    EventType = "Pulled"    // the pull pod has its images
+	Requested EventType = "Requested" // the pod gets a request for the gate
+	Patched   EventType = "Patched"   // the pod is updated in place
 )
 
 // Point contains the numbers of pods and nodes at one time, after all changes at this time.

@@ -81,7 +81,7 @@ func (s *simulation) admit(p *pod, verdict capacity.Result) bool {
 	switch {
 	case verdict != capacity.Rejected:
 		p.placed = true
-		s.schedule(s.now+s.duration(startTime, p), p, (*simulation).start)
+		s.schedule(s.now+s.pullDuration(p)+s.duration(startTime, p), p, (*simulation).start)
 	case n.rejections < maxRejections && n.kubeletWorks():
 		n.rejections++
 		s.setStatus(p, corev1.PodFailed, corev1.ConditionFalse)
@@ -121,13 +121,16 @@ func (s *simulation) preempt(p *pod, victims []*corev1.Pod) {
 }
 
 // capacityAtEnd returns Result.Capacity.
-func (s *simulation) capacityAtEnd() Capacity {
+func (s *simulation) capacityAtEnd(plan daemonset.Plan) Capacity {
 	var c Capacity
 	template := s.room.ForTemplate(&s.planner.DaemonSet().Spec.Template.Spec)
 	for _, n := range s.nodes {
 		if len(n.victims) > 0 {
 			slices.Sort(n.victims)
 			c.Preemptions = append(c.Preemptions, Preemption{Node: n.obj.Name, Pods: slices.Compact(n.victims)})
+		}
+		if report, _ := plan.Node(n.obj.Name); report.Method != nil && report.Method.InPlace { // a patch needs no room
+			continue
 		}
 		if a, reached := s.prospect(n, template); a.Result == capacity.NoRoom || a.Result == capacity.Rejected {
 			c.Stuck = append(c.Stuck, StuckNode{

@@ -49,6 +49,7 @@ func Run(ctx context.Context, s daemonset.Snapshot, o Options) (Result, error) {
 	sim := newSimulation(s, o.withDefaults(), plan)
 	sim.scheduleNodeChanges()
 	sim.scheduleUnready()
+	sim.assumeContainers()
 	outcome, err := sim.run(ctx)
 	if err != nil {
 		return Result{}, err
@@ -174,11 +175,13 @@ func (s *simulation) sync() (again bool, err error) {
 			s.recount(n)
 		}
 	}
-	if changesPods := len(plan.Creates)+len(plan.Deletes) > 0; changesPods || plan.Rollout != nil && len(plan.Revisions) > 0 {
+	if changesPods := len(plan.Creates)+len(plan.Deletes)+methodWrites(plan) > 0; changesPods || plan.Rollout != nil && len(plan.Revisions) > 0 {
 		s.result.Audit.Plans += toInt(changesPods)
 		s.result.Audit.Violations = append(s.result.Audit.Violations, s.audit(plan)...)
 	}
 	changed := s.apply(plan)
+	err = s.applyMethod(plan)
+	s.runPrograms(plan)
 	s.scheduleSync(plan)
 	if plan.Rollback != nil {
 		s.result.Rollback = plan.Rollback.Event.Note
@@ -186,7 +189,7 @@ func (s *simulation) sync() (again bool, err error) {
 	if changed || plan.Rollback != nil {
 		s.result.Duration = s.now
 	}
-	return changed && s.canContinue(plan), nil
+	return changed && s.canContinue(plan), err
 }
 
 // scheduleSync notes when the plan changes without an event.

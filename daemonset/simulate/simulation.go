@@ -39,6 +39,7 @@ type simulation struct {
 	nodes     []*node         // by name, including removed ones
 	strays    []*pod          // pods whose node does not exist, including deleted ones
 	pods      map[string]*pod // pods of the DaemonSet by name; nil for a deleted pod, so that no new pod gets its name
+	pulls     map[string]*pod // pull pods by name; they are not in node.pods
 	podTotal  int             // without deleted pods
 	created   int             // number of pods that the simulation has created
 	work      int             // see Options.Work
@@ -59,6 +60,10 @@ type pod struct {
 	number   int         // among the new pods of the node, from 1; zero for a pod of the snapshot
 	original bool        // the pod has not changed since the snapshot
 	restarts int32       // after simulated crashes
+
+	restarting bool // the patched containers do not run, although the status still shows the old ones as ready
+	analyzed   bool // the pod has a verdict, or gets one
+	rejected   bool // the node has no room for the pull pod
 
 	demand    *capacity.Pod // see demandOf
 	placed    bool          // the scheduler and the kubelet have accepted the pod
@@ -89,6 +94,7 @@ func newSimulation(snapshot daemonset.Snapshot, o Options, plan daemonset.Plan) 
 		backoff:   backoff.Store{Policy: o.Plan.Backoff},
 		suspended: snapshot.Suspended,
 		pods:      map[string]*pod{},
+		pulls:     map[string]*pod{},
 		demands:   map[string]*capacity.Pod{},
 		result: Result{
 			DaemonSetRef: daemonset.Ref{Namespace: ds.Namespace, Name: ds.Name, UID: ds.UID},
@@ -183,12 +189,14 @@ func (s *simulation) loadPods(objects daemonset.Objects) {
 	isOwn := func(obj *corev1.Pod) bool {
 		return obj.Namespace == objects.DaemonSet.Namespace && s.selects(&obj.ObjectMeta)
 	}
+	all := objects.Pods
+	objects.Pods = slices.DeleteFunc(slices.Clone(all), s.isPull) // they leave before the new pod comes
 	s.room = capacity.New(daemonset.Snapshot{Objects: objects, Now: s.clock()}, isOwn)
 	for _, obj := range objects.Pods {
 		if !isOwn(obj) {
 			continue
 		}
-		p := &pod{obj: obj, original: true, placed: obj.Spec.NodeName != ""}
+		p := &pod{obj: obj, original: true, restarting: isRestarting(obj), placed: obj.Spec.NodeName != ""}
 		if name, ok := placement.TargetNode(obj); ok && (!p.terminating() || !p.finished()) {
 			if p.node = s.node(name); p.node == nil {
 				s.strays = append(s.strays, p)
@@ -197,6 +205,7 @@ func (s *simulation) loadPods(objects daemonset.Objects) {
 		s.addPod(p)
 		s.resume(p)
 	}
+	s.loadImages(all)
 }
 
 // selects reports whether a pod or revision belongs to the DaemonSet after the first plan.
@@ -245,8 +254,11 @@ func (s *simulation) isUpdated(p *pod) bool {
 	return err == nil && p.obj.Labels["pod-template-generation"] == strconv.FormatInt(generation, 10)
 }
 
-// health returns the results of rollout.HealthOf.
+// health returns the results of rollout.HealthOf, but knows itself whether patched containers run.
 func (s *simulation) health(p *pod) (health rollout.Health, availableAt time.Time) {
+	if p.restarting {
+		return rollout.NotReady, time.Time{}
+	}
 	return rollout.HealthOf(p.obj, s.planner.DaemonSet().Spec.MinReadySeconds, s.clock())
 }
 

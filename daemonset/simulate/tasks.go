@@ -85,9 +85,14 @@ func (s *simulation) resumeStart(p *pod) {
 	at, next := s.options.Model.Bind, (*simulation).bind
 	if p.bound() {
 		at, next = at+s.duration(startTime, p), (*simulation).start
+		if p.restarting {
+			at += s.duration(stopTime, p)
+		} else {
+			at += s.pullDuration(p)
+		}
 	}
-	if !p.obj.CreationTimestamp.IsZero() {
-		at += p.obj.CreationTimestamp.Sub(s.result.Start)
+	if since := rollout.UpdatedAt(p.obj); !since.IsZero() {
+		at += since.Sub(s.result.Start)
 	}
 	switch {
 	case at > -maxDelay && !rollout.BrokenAt(p.obj, maxDelay).IsZero():
@@ -106,13 +111,10 @@ func (s *simulation) scheduleLate(at time.Duration, p *pod, do func(*simulation,
 	}
 }
 
-// duration returns how long a pod starts or stops.
+// duration returns how long a pod pulls, starts or stops.
 func (s *simulation) duration(of purpose, p *pod) time.Duration {
 	model := &s.options.Model
-	r := model.Start
-	if of == stopTime {
-		r = model.Stop
-	}
+	r := [...]DurationRange{startTime: model.Start, stopTime: model.Stop, pullTime: model.Pull}[of]
 	d := r.pick(random(s.options.Seed, of, p.node.obj.Name, p.number))
 	if p.node.result.Slow {
 		d *= time.Duration(model.SlowFactor)
@@ -127,6 +129,12 @@ func (s *simulation) start(p *pod) bool {
 	}
 	n, model := p.node, &s.options.Model
 	n.result.Broken = s.isUpdated(p)
+	if s.cannotPull(p) && !s.isStable(p) {
+		s.update(p, setPullError)
+		s.scheduleRemoval(n)
+		return true
+	}
+	n.addImages(&p.obj.Spec)
 	switch {
 	case s.hasFault(p, model.StuckRate, nodeIsStuck):
 		s.scheduleRemoval(n)
@@ -153,6 +161,7 @@ func (s *simulation) becomeReady(p *pod) bool {
 		return false
 	}
 	s.setStatus(p, corev1.PodRunning, corev1.ConditionTrue)
+	s.reportContainers(p)
 	s.addEvent(p, Ready, "")
 	if minReady := s.planner.DaemonSet().Spec.MinReadySeconds; minReady > 0 {
 		s.schedule(s.now+time.Duration(minReady)*time.Second, p, (*simulation).becomeAvailable)

@@ -10,10 +10,12 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// TestPolicyRecipes compares the page about rollout policies with the files in testdata/policies, and with what the commands
+// TestPolicyRecipes compares the pages about rollout policies with the files in testdata/policies, and with what the commands
 // print. The page can leave out lines, and the ends of lines.
 func TestPolicyRecipes(t *testing.T) {
 	page, err := os.ReadFile("../../rollout/policy/README.md")
+	require.NoError(t, err)
+	updates, err := os.ReadFile("../../docs/updates.md")
 	require.NoError(t, err)
 	t.Chdir("testdata/policies")
 	unused := map[string]bool{}
@@ -22,7 +24,7 @@ func TestPolicyRecipes(t *testing.T) {
 	for _, file := range files {
 		unused[file] = true
 	}
-	for _, recipe := range strings.Split(string(page), "```yaml\n")[1:] {
+	for _, recipe := range strings.Split(string(page)+string(updates), "```yaml\n")[1:] {
 		policy, text, _ := strings.Cut(recipe, "```\n")
 		for _, command := range strings.Split(text, "    $ dsplan ")[1:] {
 			command, rest, _ := strings.Cut(command, "\n")
