@@ -22,6 +22,7 @@ const allMethods = "{steps: [1, 50%], analysis: external, gate: example.com/g, i
 
 func methodOptions(text string) simulate.Options {
 	return simulate.Options{
+		Work: 5000,
 		Model: simulate.Model{
 			Start: simulate.DurationRange{Min: 5 * time.Second}, Pull: simulate.DurationRange{Min: 15 * time.Second},
 			Gate: 7 * time.Second, Verdict: 9 * time.Second,

@@ -59,8 +59,10 @@ func Combine(controller, steering daemonset.Plan) daemonset.Plan {
 		plan.NextChange = next
 	}
 	plan.Deletes, plan.Nodes = slices.Clone(plan.Deletes), slices.Clone(plan.Nodes)
+	// Only the program that steers knows whether a pull has ended.
+	plan.Deletes = slices.DeleteFunc(plan.Deletes, func(d daemonset.PodDelete) bool { return d.Reason == daemonset.PullEnded })
 	for _, d := range steering.Deletes {
-		if !slices.ContainsFunc(controller.Deletes, func(other daemonset.PodDelete) bool { return other.Pod == d.Pod }) {
+		if !slices.ContainsFunc(plan.Deletes, func(other daemonset.PodDelete) bool { return other.Pod == d.Pod }) {
 			plan.Deletes = append(plan.Deletes, d)
 		}
 	}

@@ -1,0 +1,1 @@
+gate: example.com/drained

@@ -1,0 +1,2 @@
+steps: [1, 10%, 50%]
+analysis: external
