@@ -11,7 +11,7 @@ import (
 
 // readMethod sets the fields for the pull and the gate.
 func (s *simulation) readMethod(v *view, pods []rollout.Pod) {
-	if m := s.policy.Rules.Method; m.PrePull || m.InPlace { // the images of a customized pod are unknown
+	if s.prePulls() { // the images of a customized pod are unknown
 		v.pulled = s.options.Plan.CustomizePod != nil || len(v.lacking(&s.planner.DaemonSet().Spec.Template.Spec)) == 0
 	}
 	a := s.attempt
@@ -71,6 +71,6 @@ func (s *simulation) isEarly(v *view, change nodeChange) bool {
 	case len(change.deletes) > 0 && m.Gate != "":
 		return !v.requested || v.obj.Labels[m.Gate] != v.request()
 	default:
-		return (m.PrePull || m.InPlace) && v.count.ready && !v.down && !v.pulled
+		return s.prePulls() && v.count.ready && !v.down && !v.pulled
 	}
 }

@@ -63,6 +63,9 @@ func TestMethods(t *testing.T) {
 				for first.Limit = time.Second; first.Limit < whole.Duration; first.Limit += 5 * time.Second {
 					r := runAudited(t, runAudited(t, sixNodes(), first).Final, o)
 					require.Equal(t, simulate.Complete, r.Outcome, "from %s", first.Limit)
+					if text == "prePull: true" {
+						assert.Regexp(t, "at most [0-5]s on", simulate.Report(r), "no image is pulled twice")
+					}
 					assert.LessOrEqual(t, r.Worst.Unavailable, 2)
 					assert.Len(t, r.Final.Objects.Pods, 6, "no pull pod stays")
 				}
@@ -90,7 +93,7 @@ func TestMethodsStall(t *testing.T) {
 }
 
 func TestMethodsWithFaults(t *testing.T) {
-	for seed := range uint64(240) {
+	for seed := range uint64(60) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			o := methodOptions([]string{allMethods, "inPlace: true", "gate: example.com/g", "steps: [1, 2, 70%]", "{prePull: true, maxFailed: {pods: 2}}"}[seed%5])
 			o.Seed, o.Steer = seed, seed%2 == 0

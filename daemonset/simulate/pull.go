@@ -45,6 +45,10 @@ func setPullError(obj *corev1.Pod) {
 	})
 }
 
+func (s *simulation) prePulls() bool {
+	return s.policy.Rules.Method.PrePull || s.policy.Rules.Method.InPlace
+}
+
 func (s *simulation) isPull(obj *corev1.Pod) bool {
 	ds, ok := daemonset.PullFor(obj)
 	return ok && ds == s.result.DaemonSetRef
@@ -54,7 +58,7 @@ func (s *simulation) isPull(obj *corev1.Pod) bool {
 func (s *simulation) loadImages(pods []*corev1.Pod) {
 	for _, n := range s.nodes {
 		for _, p := range n.pods {
-			if health, _ := s.health(p); health != rollout.NotReady || !s.isUpdated(p) || p.restarting {
+			if health, _ := s.health(p); health != rollout.NotReady || !s.isUpdated(p) || p.restarting || s.prePulls() {
 				n.addImages(&p.obj.Spec)
 			}
 		}

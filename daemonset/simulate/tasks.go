@@ -87,7 +87,7 @@ func (s *simulation) resumeStart(p *pod) {
 		at, next = at+s.duration(startTime, p), (*simulation).start
 		if p.restarting {
 			at += s.duration(stopTime, p)
-		} else {
+		} else if !s.prePulls() {
 			at += s.pullDuration(p)
 		}
 	}
