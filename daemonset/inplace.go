@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 
+	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -36,7 +37,7 @@ func (c *cluster) originOf(pod *corev1.Pod) origin {
 	}
 	o := origin{reason: RevisionUnknown}
 	if i := slices.IndexFunc(c.history.old, func(r *revision) bool { return r.hash == hash }); i >= 0 && len(c.history.unknownFields) == 0 {
-		if template, err := decodePatch(c.history.old[i].obj.Data.Raw); err == nil {
+		if template, err := decodePatch(c.history.old[i].obj.Data.Raw); err == nil && !hasMarks(template) && !hasMarks(c.template) {
 			o.template = withRevision(template, hash, c.options.Placement)
 			o.reason = whyNoPatch(o.template, c.template)
 		}
@@ -46,6 +47,11 @@ func (c *cluster) originOf(pod *corev1.Pod) origin {
 	}
 	c.origins[hash] = o
 	return o
+}
+
+// hasMarks reports whether package dump has replaced unknown fields. The program in the cluster sees the fields themselves.
+func hasMarks(t *corev1.PodTemplateSpec) bool {
+	return slices.ContainsFunc(slices.Sorted(maps.Keys(t.Annotations)), func(key string) bool { return strings.HasPrefix(key, plain.MarkPrefix) })
 }
 
 // whyNoPatch returns an empty reason if two templates differ in the images of containers that restart, and otherwise only in labels.

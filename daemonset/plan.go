@@ -109,11 +109,12 @@ type PodDelete struct {
 type NodeReport struct {
 	Name      string           `json:"name"`
 	Placement placement.Result `json:"verdict"`
-	Pods      []PodReport      `json:"pods,omitempty"`   // only the first pod counts in the status
-	Reason    Reason           `json:"reason,omitempty"` // of the change, or why the node waits
-	Until     time.Time        `json:"until,omitzero"`   // when the wait ends by itself; zero means that only a change in the cluster ends it
-	Exempt    bool             `json:"exempt,omitempty"` // Options.Policy leaves the node out of the update; see rollout.Terms
-	Method    *NodeMethod      `json:"method,omitempty"` // nil without a rollout.Method or an outdated pod
+	Pods      []PodReport      `json:"pods,omitempty"`     // only the first pod counts in the status
+	Reason    Reason           `json:"reason,omitempty"`   // of the change, or why the node waits
+	Until     time.Time        `json:"until,omitzero"`     // when the wait ends by itself; zero means that only a change in the cluster ends it
+	Exempt    bool             `json:"exempt,omitempty"`   // Options.Policy leaves the node out of the update; see rollout.Terms
+	Method    *NodeMethod      `json:"method,omitempty"`   // nil without a rollout.Method or an outdated pod
+	Analysis  rollout.Phase    `json:"analysis,omitempty"` // AwaitingAnalysis, AnalysisFailed or empty
 }
 
 // PodReport contains what a plan reads of one pod.

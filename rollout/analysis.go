@@ -20,3 +20,14 @@ func (s *nodeState) hasVerdict(label string) bool {
 
 // lacksVerdict reports whether a stage would still wait for the analysis of the updated pod.
 func (s *nodeState) lacksVerdict() bool { return s.isAnalyzed() && !s.hasVerdict(PassedLabel) }
+
+// Analysis returns AnalysisFailed if the updated pod has failed, and AwaitingAnalysis if the open stage needs only its verdict.
+func (u *NodeUpdate) Analysis() Phase {
+	switch {
+	case u.has(isRefused):
+		return AnalysisFailed
+	case u.has(needsVerdict):
+		return AwaitingAnalysis
+	}
+	return ""
+}

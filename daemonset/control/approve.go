@@ -46,6 +46,9 @@ func Approve(s daemonset.Snapshot, expected string) (Change, error) {
 
 // awaitsApproval also counts the members, because the phase of a pause or a closed window hides AwaitingApproval.
 func awaitsApproval(r *daemonset.Rollout) bool {
-	hidden := slices.Contains([]rollout.Reason{rollout.Paused, rollout.OutsideWindow, rollout.PartitionReached}, rollout.Reason(r.Phase))
-	return r.Phase == rollout.AwaitingApproval || hidden && r.Members > 0 && r.Baked == r.Members && r.Failed == 0
+	return r.Phase == rollout.AwaitingApproval || hidesStage(r) && r.Members > 0 && r.Baked == r.Members && r.Failed == 0
+}
+
+func hidesStage(r *daemonset.Rollout) bool {
+	return slices.Contains([]rollout.Reason{rollout.Paused, rollout.OutsideWindow, rollout.PartitionReached}, rollout.Reason(r.Phase))
 }

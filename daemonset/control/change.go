@@ -12,10 +12,11 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 )
 
-// Change is one request to the API server. Its texts can contain text from the cluster, so escape them for a terminal.
+// Change is one request for the DaemonSet, or one for each of its Pods. Its texts can contain text from the cluster, so escape them for a terminal.
 type Change struct {
-	Message  string   // what the request does, or why none is needed
-	Warnings []string // consequences that the user may not expect
+	Message  string     // what the request does, or why none is needed
+	Warnings []string   // consequences that the user may not expect
+	Pods     []PodPatch // only for a verdict; send these instead of the result of Patch, unless Patch returns an error
 
 	basis       *appsv1.DaemonSet
 	annotations object // a nil value removes the annotation
@@ -25,7 +26,7 @@ type Change struct {
 type object = map[string]any
 
 // Empty reports whether the DaemonSet is already as the user wants it.
-func (c Change) Empty() bool { return len(c.annotations)+len(c.spec) == 0 }
+func (c Change) Empty() bool { return len(c.annotations)+len(c.spec)+len(c.Pods) == 0 }
 
 // Patch returns a strategic merge patch, with the UID and the resource version of the DaemonSet as preconditions.
 //

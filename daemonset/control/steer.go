@@ -94,7 +94,28 @@ func HandBack(s daemonset.Snapshot) (Change, error) {
 	} else if n := outdatedNodes(&plan); n > 0 {
 		c.warn(fmt.Sprintf("This releases the update to revision %s on %s, without stages, approval or pause.", plan.Revision.Hash, plain.Count(n, "node")))
 	}
+	c.warnAboutMethod(s, &plan)
 	return c, nil
+}
+
+func (c *Change) warnAboutMethod(s daemonset.Snapshot, plan *daemonset.Plan) {
+	if r := plan.Rollout; r != nil && r.Held > 0 {
+		c.warn(fmt.Sprintf("The gate %s holds %s. The update no longer waits for it. Check that its program releases them.", r.Method.Gate, plain.Count(r.Held, "node")))
+	}
+	unfinished := 0
+	for _, pod := range s.Objects.Pods {
+		if pod == nil || !metav1.IsControlledBy(pod, c.basis) {
+			continue
+		}
+		if patch := rollout.PatchOf(pod); patch != nil {
+			if _, ok := patch.Started(pod); !ok {
+				unfinished++
+			}
+		}
+	}
+	if unfinished > 0 {
+		c.warn("The patch of " + plain.Count(unfinished, "pod") + " is unfinished. kube-controller-manager can take such pods for ready, and exceed maxUnavailable.")
+	}
 }
 
 func outdatedNodes(plan *daemonset.Plan) int {

@@ -8,6 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 )
 
@@ -23,6 +24,8 @@ func (c *Cluster) eventsOf() func(*appsv1.DaemonSet) []*corev1.Event {
 			if pod := c.known[identity{kind: podKind, namespace: id.namespace, name: about.Name}]; pod != nil {
 				if owner := metav1.GetControllerOfNoCopy(pod.object); owner != nil {
 					id.name = inspect.PodPrefix(owner.Name)
+				} else if name := pod.object.GetAnnotations()[daemonset.PullLabel]; name != "" {
+					id.name = inspect.PodPrefix(name)
 				}
 			}
 		}

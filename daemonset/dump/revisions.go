@@ -30,9 +30,6 @@ const (
 	lostRecord                         // the pods show it, but a policy needs the rollout record of that revision
 )
 
-// markPrefix begins the annotations that stand for unknown fields of a template.
-const markPrefix = "unknown-field/"
-
 // prepare returns a DaemonSet with the template and the revisions that the controller of its cluster sees.
 func (c *Cluster) prepare(ds *appsv1.DaemonSet, others []*corev1.Pod) DaemonSet {
 	result := DaemonSet{Namespace: ds.Namespace, Name: ds.Name}
@@ -117,7 +114,7 @@ func markUnknown(text []byte) []byte {
 	for _, u := range found {
 		value, _ := json.Marshal(u.parent[u.name]) // it was decoded from JSON
 		delete(u.parent, u.name)
-		if unstructured.SetNestedField(template, string(value), "metadata", "annotations", markPrefix+u.path) != nil {
+		if unstructured.SetNestedField(template, string(value), "metadata", "annotations", plain.MarkPrefix+u.path) != nil {
 			return text
 		}
 	}
@@ -141,14 +138,14 @@ func withMarks(ds *appsv1.DaemonSet, text []byte) *appsv1.DaemonSet {
 
 // withMarksOf restores unknown fields from the current revision. An old tool drops them from a DaemonSet, but not from there.
 func withMarksOf(ds *appsv1.DaemonSet, current *appsv1.ControllerRevision) *appsv1.DaemonSet {
-	if len(markedFields(ds)) > 0 || !bytes.Contains(current.Data.Raw, []byte(markPrefix)) {
+	if len(markedFields(ds)) > 0 || !bytes.Contains(current.Data.Raw, []byte(plain.MarkPrefix)) {
 		return ds
 	}
 	restored := ds.DeepCopy()
 	restored.Spec.Template = templateIn(current.Data.Raw)
 	known := restored.Spec.Template.DeepCopy()
 	for _, field := range markedFields(restored) {
-		delete(known.Annotations, markPrefix+field)
+		delete(known.Annotations, plain.MarkPrefix+field)
 	}
 	if equality.Semantic.DeepEqual(known, &ds.Spec.Template) {
 		return restored
@@ -169,7 +166,7 @@ func templateIn(text []byte) corev1.PodTemplateSpec {
 func markedFields(ds *appsv1.DaemonSet) []string {
 	var fields []string
 	for _, key := range slices.Sorted(maps.Keys(ds.Spec.Template.Annotations)) {
-		if field, ok := strings.CutPrefix(key, markPrefix); ok {
+		if field, ok := strings.CutPrefix(key, plain.MarkPrefix); ok {
 			fields = append(fields, field)
 		}
 	}

@@ -59,7 +59,10 @@ func (g *Group) rank() int {
 // groupKey returns the same text for all nodes of a group.
 func (e *NodeExplanation) groupKey() string {
 	var key strings.Builder
-	fmt.Fprintln(&key, e.AddedNode, e.Decision, e.Reason, e.Until.IsZero())
+	fmt.Fprintln(&key, e.AddedNode, e.Decision, e.Reason, e.Until.IsZero(), e.Analysis)
+	if e.Method != nil {
+		fmt.Fprintln(&key, e.Method)
+	}
 	for i := range e.Findings {
 		fmt.Fprintf(&key, "%s %q %q\n", e.Findings[i].Code, e.Findings[i].Field, e.Findings[i].Problem)
 	}

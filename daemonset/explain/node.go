@@ -21,10 +21,13 @@ type NodeExplanation struct {
 	Means     string             `json:"means"` // the decision as text
 	Findings  []Finding          `json:"obstacles,omitempty"`
 	Pods      []Pod              `json:"pods,omitempty"`    // only the first pod counts in the status
-	Actions   []Action           `json:"actions,omitempty"` // creates, then deletes
+	Actions   []Action           `json:"actions,omitempty"` // creates, deletes, then patches; see Remarks for deleted pull pods
 	Reason    daemonset.Reason   `json:"reason,omitempty"`  // of the actions, or why the node waits
 	Why       Meaning            `json:"why,omitzero"`      // explains Reason
 	Until     time.Time          `json:"until,omitzero"`    // when the wait ends by itself; zero if a change in the cluster must end it
+	// Method and Analysis are those of the node report.
+	Method   *daemonset.NodeMethod `json:"method,omitempty"`
+	Analysis rollout.Phase         `json:"analysis,omitempty"`
 	// Problems are those that package status reports for the node.
 	Problems []status.Problem `json:"problems,omitempty"`
 }
@@ -39,9 +42,10 @@ type Verb string
 const (
 	CreatePod Verb = "create"
 	DeletePod Verb = "delete"
+	PatchPod  Verb = "patch"
 )
 
-// Action is a pod that the plan creates or deletes.
+// Action is a pod that the plan creates, deletes or patches.
 type Action struct {
 	Verb   Verb             `json:"verb"`
 	Pod    string           `json:"pod,omitempty"` // the name; empty for a new pod
@@ -121,8 +125,11 @@ func newExplainer(s daemonset.Snapshot, p daemonset.Plan, o status.Options) *exp
 	for _, c := range p.Creates {
 		e.actions[c.Node] = append(e.actions[c.Node], Action{Verb: CreatePod, Reason: c.Reason, Why: meaningOf(c.Reason)})
 	}
-	for _, d := range p.Deletes {
+	for _, d := range inspect.DaemonDeletes(p) {
 		e.actions[d.Node] = append(e.actions[d.Node], Action{Verb: DeletePod, Pod: d.Pod.Name, Reason: d.Reason, Why: meaningOf(d.Reason)})
+	}
+	for _, u := range p.Updates {
+		e.actions[u.Node] = append(e.actions[u.Node], Action{Verb: PatchPod, Pod: u.Pod.Name, Reason: daemonset.Patched, Why: meaningOf(daemonset.Patched)})
 	}
 	return e
 }
@@ -135,6 +142,8 @@ func (e *explainer) node(report *daemonset.NodeReport) NodeExplanation {
 		Actions:  e.actions[report.Name],
 		Reason:   report.Reason,
 		Why:      e.meaningOfWait(report.Reason),
+		Method:   report.Method,
+		Analysis: report.Analysis,
 		Until:    report.Until,
 		Problems: e.problems[report.Name],
 	}
@@ -147,11 +156,14 @@ func (e *explainer) node(report *daemonset.NodeReport) NodeExplanation {
 	return explanation
 }
 
-// meaningOfWait takes the next step from the account of the rollout if only the approval is missing.
+// meaningOfWait takes the next step from the account of the rollout if only an approval or a verdict is missing.
 func (e *explainer) meaningOfWait(reason daemonset.Reason) Meaning {
 	waitsForStage := reason == daemonset.CanaryIncomplete || reason == daemonset.LowerRanksFirst
 	if r := e.rollout; r != nil && r.Phase == rollout.AwaitingApproval && waitsForStage {
 		return Meaning{Means: "The pod is outdated, and the update waits for an approval.", Next: r.Message}
+	}
+	if r := e.rollout; r != nil && r.Phase == rollout.AwaitingAnalysis && waitsForStage {
+		return Meaning{Means: "The pod is outdated, and the update waits for an analysis.", Next: r.Message}
 	}
 	return meaningOf(reason)
 }

@@ -73,8 +73,16 @@ func whyUnavailable(r daemonset.PodReport, pod *corev1.Pod) string {
 		return plain.Join(": ", "not scheduled yet", inspect.Condition(pod, corev1.PodScheduled).Message)
 	case waiting != "":
 		return waiting
-	case ready.Type == "":
+	}
+	return whyNotReady(pod, ready)
+}
+
+func whyNotReady(pod *corev1.Pod, ready corev1.PodCondition) string {
+	if ready.Type == "" {
 		return "the pod has no Ready condition"
+	}
+	if ready.Status == corev1.ConditionTrue && rollout.PatchOf(pod) != nil {
+		return ready.Message
 	}
 	since := fmt.Sprintf("condition Ready is %s since %s", ready.Status, plain.Time(ready.LastTransitionTime.Time))
 	return plain.Join(": ", since, ready.Reason, ready.Message)

@@ -248,3 +248,46 @@ func warningSentences(reason daemonset.Reason) (means, next string) {
 	}
 	return "", ""
 }
+
+func methodSentences(reason daemonset.Reason) (means, next string) {
+	switch reason {
+	case daemonset.Pulling:
+		return "The pod is outdated, and a pull pod fetches the new images first.",
+			"The outdated pod stays until the node has them."
+	case daemonset.PullFailed:
+		return "The node did not get the new images, so the outdated pod stays.",
+			"Check the pull pod. Then correct the cause, or run kubectl rollout undo."
+	case daemonset.PullEnded:
+		return "The pull pod is no longer needed, or the kubelet has rejected it.",
+			"The controller deletes it now. This does not affect the daemon pod."
+	case daemonset.GateClosed:
+		return "The pod is outdated, and another program must prepare the node first.",
+			"The node updates when that program sets the label of the gate to the token of the request."
+	case daemonset.GateHeld:
+		return "The node needs no new pod, but its gate still holds it.",
+			"It uses the budget until its request is withdrawn, and the program behind the gate removes its label."
+	case daemonset.Patched:
+		return "The pod is outdated, and only its images and labels must change.",
+			"The controller patches it now. It is unavailable until the new containers are ready."
+	}
+	return "", ""
+}
+
+func replaceSentences(reason daemonset.Reason) (means, next string) {
+	const replaced = "The pod is replaced instead of patched."
+	switch reason {
+	case daemonset.NotOnlyImages:
+		return "The templates differ in more than images and labels, or in no image.", replaced
+	case daemonset.InitImageChanged:
+		return "The image of an init container changes, and a patch would not run it again.", replaced
+	case daemonset.ReadsChangedLabel:
+		return "An environment variable comes from a label that changes.", replaced
+	case daemonset.RevisionUnknown:
+		return "The revision of the pod is missing, or a template has fields that this program does not know.", replaced
+	case daemonset.NeedsNewPod:
+		return "The pod has readiness gates or a container that does not restart, or the controller customizes pods.", replaced
+	case daemonset.PodDiffers:
+		return "The pod has other images than its revision, or reports no container IDs.", replaced
+	}
+	return "", ""
+}

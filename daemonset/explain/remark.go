@@ -1,6 +1,8 @@
 package explain
 
 import (
+	"slices"
+
 	"github.com/daemonplan/daemonplan/daemonset"
 )
 
@@ -12,7 +14,7 @@ type Remark struct {
 	Detail  string           `json:"detail,omitempty"`
 }
 
-// Remarks explains claims, revisions, warnings, and deletes on missing nodes, in the order of the plan. If the
+// Remarks explains claims, revisions, warnings, and deletes of pull pods or on missing nodes, in the order of the plan. If the
 // DaemonSet is skipped, the first remark says why.
 func Remarks(p daemonset.Plan) []Remark {
 	var remarks []Remark
@@ -35,7 +37,7 @@ func Remarks(p daemonset.Plan) []Remark {
 	}
 	missing := missingNodes(p)
 	for _, d := range p.Deletes {
-		if d.Reason == daemonset.NodeMissing || missing[d.Node] {
+		if slices.Contains([]daemonset.Reason{daemonset.NodeMissing, daemonset.PullEnded}, d.Reason) || missing[d.Node] {
 			add(string(daemonset.PodKind)+" "+d.Pod.Name, d.Reason, "node "+d.Node)
 		}
 	}

@@ -112,16 +112,18 @@ func (d *description) add(e *NodeExplanation, until string) {
 	for i := range e.Pods {
 		d.Add(1, d.pod(&e.Pods[i]))
 	}
+	if e.Method != nil {
+		d.Add(1, plain.Join(": ", "method", e.Method.String(), meaningOf(e.Method.Reason).Means))
+	}
 	for _, a := range e.Actions {
-		action := "creating a pod"
-		if a.Verb == DeletePod {
-			action = "deleting " + d.podName(a.Pod)
-		}
+		action := map[Verb]string{CreatePod: "creating a pod", DeletePod: "deleting " + d.podName(a.Pod), PatchPod: "patching " + d.podName(a.Pod)}[a.Verb]
 		d.Add(1, fmt.Sprintf("%s: %s: %s %s", action, a.Reason, a.Why.Means, a.Why.Next))
 	}
 	switch {
 	case e.Waits():
 		d.Add(1, fmt.Sprintf("waiting%s: %s: %s %s", until, e.Reason, e.Why.Means, e.Why.Next))
+	case e.Analysis != "":
+		d.Add(1, "waiting: "+string(e.Analysis)+": The node is complete when its pod has passed the analysis.")
 	case len(e.Actions) == 0:
 		d.Add(1, "no change needed")
 	}

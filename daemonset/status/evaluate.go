@@ -49,11 +49,12 @@ func FromPlan(s daemonset.Snapshot, p daemonset.Plan, o Options) Report {
 	e := newEvaluation(s, p, o)
 	e.readEvents()
 	e.readWrites()
+	e.readMethod()
 	for i := range p.Nodes {
 		e.addNode(&p.Nodes[i])
 	}
 	e.addPodsWithoutNode()
-	for _, d := range p.Deletes {
+	for _, d := range e.plan.Deletes {
 		if _, exists := p.Node(d.Node); !exists {
 			e.progresses = true
 		}
@@ -67,7 +68,7 @@ func FromPlan(s daemonset.Snapshot, p daemonset.Plan, o Options) Report {
 	}
 	e.sort()
 	e.report.Phase = cmp.Or(skippedPhase(p.Reason), e.withRollout(e.phase()))
-	e.report.Rollout = cloneRollout(p.Rollout)
+	e.report.Rollout = e.account()
 	e.report.Activity = e.activity()
 	e.summarize()
 	return e.report
@@ -83,6 +84,7 @@ type evaluation struct {
 	backoff    backoff.Entries // sorted
 	events     eventIndex
 	writes     writes
+	method     method
 	rollingOut bool
 	progresses bool // something changes now or later, without help
 	incomplete int  // number of nodes
@@ -162,7 +164,7 @@ func (e *evaluation) addNode(report *daemonset.NodeReport) {
 	case !eligible && !outdated:
 		e.addIneligible(report)
 		return
-	case report.Exempt && !e.Changed[report.Name]:
+	case e.isLeftOut(report):
 		c.Exempt++
 		return
 	case e.isComplete(report):
@@ -178,17 +180,21 @@ func (e *evaluation) addNode(report *daemonset.NodeReport) {
 	}
 }
 
+func (e *evaluation) isLeftOut(report *daemonset.NodeReport) bool {
+	return report.Exempt && !e.Changed[report.Name] && !e.isDetained(report)
+}
+
 // addIneligible adds a node that the status does not count. An update can wait for its pods, because they use the budget.
 func (e *evaluation) addIneligible(report *daemonset.NodeReport) {
 	e.addProblems(report)
-	if !report.Exempt && e.brokeItsNode(report) {
+	if !report.Exempt && e.brokeItsNode(report) || e.isDetained(report) {
 		e.incomplete++
 	}
 }
 
 // isComplete reports whether a node needs no change. The status counts its first pod, so that pod must not be terminating.
 func (e *evaluation) isComplete(report *daemonset.NodeReport) bool {
-	if report.Reason != "" || !isAvailable(report) || report.Pods[0].State == daemonset.Terminating {
+	if report.Reason != "" || !isAvailable(report) || report.Pods[0].State == daemonset.Terminating || e.isDetained(report) {
 		return false
 	}
 	p, ok := e.problemOf(report, &report.Pods[0])

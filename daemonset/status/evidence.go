@@ -37,7 +37,8 @@ func (e *evaluation) addEvidence(p *Problem, pod *corev1.Pod) {
 		e.addStart(p, pod)
 	case StillTerminating, Failing:
 		e.addEnd(p, pod)
-	case NodeDown, NoRoom, NoReadyTime, NodeNotFound, CreateRefused, DeleteRefused, NotCreated:
+	case NodeDown, NoRoom, NoReadyTime, NodeNotFound, CreateRefused, DeleteRefused, NotCreated,
+		PatchRefused, Pulling, PullFailed, GateClosed, GateHeld, AnalysisFailed:
 	}
 }
 

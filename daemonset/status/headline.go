@@ -25,7 +25,7 @@ func (e *evaluation) summarize() {
 	r := &e.report
 	r.Message = e.message(e.causes())
 	r.Headline = r.Message
-	causes := slices.DeleteFunc([]string{e.rolloutCause(), e.mainProblem()}, func(s string) bool { return s == "" })
+	causes := e.mainCauses()
 	switch {
 	case len(causes) > 0 && r.Phase != Complete && r.Phase != Terminating:
 		r.MainCause = strings.Join(causes, ", ")
@@ -42,9 +42,18 @@ func (e *evaluation) summarize() {
 	}
 }
 
+// mainCauses returns the phase of the rollout and the main problem, but no word twice.
+func (e *evaluation) mainCauses() []string {
+	causes := slices.DeleteFunc([]string{e.rolloutCause(), e.mainProblem()}, func(s string) bool { return s == "" })
+	if len(causes) == 2 && strings.HasPrefix(causes[1], causes[0]+" ") {
+		causes = causes[1:]
+	}
+	return causes
+}
+
 // rolloutCause returns the phase of a rollout that a user must continue or correct.
 func (e *evaluation) rolloutCause() string {
-	if r := e.plan.Rollout; r != nil && (r.Stalled || r.Phase == rollout.AwaitingApproval) {
+	if r := e.plan.Rollout; r != nil && (r.Stalled || r.Phase == rollout.AwaitingApproval || r.Phase == rollout.AwaitingAnalysis) {
 		return string(r.Phase)
 	}
 	return ""

@@ -34,7 +34,7 @@ func (e *evaluation) nextStep(p *Problem) string {
 
 // isNormal reports whether a healthy pod or a new node also passes through this state.
 func (e *evaluation) isNormal(p *Problem) bool {
-	normal := slices.Contains([]Cause{Unscheduled, NotStarted, NotReady, StillTerminating}, p.Cause) &&
+	normal := slices.Contains([]Cause{Unscheduled, NotStarted, NotReady, StillTerminating, Pulling, GateClosed, GateHeld}, p.Cause) &&
 		slices.Contains([]string{"", "Unhealthy", "ReadinessGatesNotReady", "Finalizers"}, p.Reason)
 	node := e.Nodes[p.Node]
 	joins := p.Cause == NodeDown && !p.WasReady && node != nil && e.isRecent(node.CreationTimestamp.Time)
@@ -76,6 +76,10 @@ func causeAdvice(cause Cause) string {
 		NoReadyTime:      "Delete the pod, and find the program that wrote its status.",
 		NodeNotFound:     "Garbage collection deletes the pod. If it stays, check its finalizers.",
 		NotCreated:       "Check that the controller runs, and look for FailedCreate: $events",
+		Pulling:          "The old pod stays. Check the registry and the network of the node. See the events: $pod",
+		PullFailed:       "The old pod stays, and the pull is repeated. Correct why the kubelet rejects it. See the node: $node",
+		GateClosed:       "Check the program behind the gate. It must prepare the node, and set the label to the token. See the node: $node",
+		GateHeld:         "Check the program behind the gate. It must check the pod, and remove the label. See the node: $node",
 	}[cause]
 }
 
@@ -121,6 +125,8 @@ func refuser(message string) (reason, next string) {
 		{" limit of ", "LimitRange", "Set a limit in the pod template. A LimitRange or a webhook adds one that is below the request."},
 		{" ratio per ", "LimitRange", "Bring the limit as close to the request as the LimitRange of the namespace demands."},
 		{" usage per ", "LimitRange", "Set requests and limits that the LimitRange of the namespace allows."},
+		{` cannot patch resource "pods"`, "Forbidden", "Allow the program to patch pods. Steering needs its optional role for this."},
+		{` cannot create resource "pods"`, "Forbidden", "Allow the program to create pods. Steering needs its optional role for this."},
 	} {
 		if strings.Contains(" "+message, r.part) {
 			return r.reason, r.next

@@ -77,7 +77,9 @@ func (e *evaluation) onDeletePhase() Phase {
 	return WaitingForDelete
 }
 
-func (e *evaluation) changesPods() bool { return len(e.plan.Creates)+len(e.plan.Deletes) > 0 }
+func (e *evaluation) changesPods() bool {
+	return len(e.plan.Creates)+len(e.plan.Deletes)+len(e.method.refusals) > 0
+}
 
 func (e *evaluation) activity() Activity {
 	switch {

@@ -23,6 +23,10 @@ func (e *evaluation) addProblems(report *daemonset.NodeReport) {
 	if p, ok := e.writeProblem(report); ok {
 		inVain = e.addProblem(p).Overdue || inVain
 	}
+	if p, ok := e.methodProblem(report); ok {
+		p.Node = report.Name
+		inVain = e.addProblem(p).Overdue || inVain
+	}
 	if report.Reason == daemonset.Suspended {
 		e.report.Problems = append(e.report.Problems, suspendedProblem(report))
 	}
@@ -32,8 +36,9 @@ func (e *evaluation) addProblems(report *daemonset.NodeReport) {
 }
 
 func (e *evaluation) changesWithoutHelp(report *daemonset.NodeReport) bool {
-	refused := e.writes.create.Cause != "" || e.writes.remove.Cause != ""
-	return e.Changed[report.Name] || e.needsPod(report) || !report.Until.IsZero() ||
+	refused := e.writes.create.Cause != "" || e.writes.remove.Cause != "" || e.method.refused
+	_, written := e.method.refusals[report.Name]
+	return written || e.Changed[report.Name] || e.needsPod(report) || !report.Until.IsZero() ||
 		report.Reason == daemonset.BurstExceeded && !refused || report.Reason == daemonset.ShuttingDown
 }
 
@@ -94,8 +99,8 @@ func (e *evaluation) addProblem(p Problem) Problem {
 }
 
 func (e *evaluation) withDeadline(p Problem) Problem {
-	if p.Cause == NoReadyTime {
-		p.Overdue = true
+	if p.Cause == NoReadyTime || p.Overdue {
+		p.Overdue, p.Since = true, jsonTime(p.Since)
 		return p
 	}
 	start := p.Since

@@ -12,7 +12,7 @@ type Phase string
 // The phases.
 const (
 	Complete         Phase = "Complete"         // every eligible node has an available updated pod, as for kubectl rollout status
-	Progressing      Phase = "Progressing"      // the plan creates or deletes pods, or the controller must first observe the spec
+	Progressing      Phase = "Progressing"      // the plan changes pods, or the controller must first observe the spec
 	Waiting          Phase = "Waiting"          // the next change needs an event, time, or a decision that the rollout policy leaves to the user
 	Stalled          Phase = "Stalled"          // no change is possible without help; see the package documentation
 	WaitingForDelete Phase = "WaitingForDelete" // with OnDelete, a user must delete the remaining outdated pods
@@ -45,7 +45,7 @@ type Report struct {
 	MainCause string `json:"mainCause,omitempty"`
 	// Headline is like Message, but begins with the main fault, if there is one.
 	Headline string `json:"headline,omitempty"`
-	// Rollout is the account of the plan. It is nil without a rollout policy.
+	// Rollout is the account of the plan. It is nil without a rollout policy. For a verdict, its message names the plugin.
 	Rollout *daemonset.Rollout `json:"rollout,omitempty"`
 
 	Generation         int64     `json:"generation"`
@@ -86,6 +86,12 @@ const (
 	CreateRefused    Cause = "CreateRefused"    // an event shows that the API server refuses new pods
 	DeleteRefused    Cause = "DeleteRefused"    // an event shows that the API server refuses to delete pods
 	NotCreated       Cause = "NotCreated"       // the pod is missing for longer than the deadline, and no event says why
+	PatchRefused     Cause = "PatchRefused"     // an event shows that the API server refuses to patch pods
+	Pulling          Cause = "Pulling"          // the pull pod has no result yet
+	PullFailed       Cause = "PullFailed"       // the pull pod has an error, or the kubelet has rejected it
+	GateClosed       Cause = "GateClosed"       // the program behind the gate has not answered the request with its token
+	GateHeld         Cause = "GateHeld"         // that program has not removed its label from the node
+	AnalysisFailed   Cause = "AnalysisFailed"   // the updated pod has the verdict failed
 )
 
 // Problem is the diagnosis of a pod, or a missing pod, that prevents its node from being complete.

@@ -25,7 +25,7 @@ func (e *evaluation) withRollout(phase Phase) Phase {
 }
 
 func waitsForUser(r *daemonset.Rollout) bool {
-	phases := []rollout.Phase{rollout.AwaitingApproval, rollout.Phase(rollout.Paused), rollout.Phase(rollout.PartitionReached)}
+	phases := []rollout.Phase{rollout.AwaitingApproval, rollout.AwaitingAnalysis, rollout.Phase(rollout.Paused), rollout.Phase(rollout.PartitionReached)}
 	return r.Failed == 0 && slices.Contains(phases, r.Phase)
 }
 
@@ -36,11 +36,16 @@ func waitingUnlessFailed(r *daemonset.Rollout) Phase {
 	return Waiting
 }
 
-func cloneRollout(r *daemonset.Rollout) *daemonset.Rollout {
+// account returns a copy of the account of the plan.
+func (e *evaluation) account() *daemonset.Rollout {
+	r := e.plan.Rollout
 	if r == nil {
 		return nil
 	}
 	clone := *r
 	clone.LeftOut, clone.NeedHelp = slices.Clone(r.LeftOut), slices.Clone(r.NeedHelp)
+	if r.Phase == rollout.AwaitingAnalysis {
+		clone.Message = "The updated pods wait for a verdict. If they work, " + e.howToPass()
+	}
 	return &clone
 }

@@ -121,8 +121,10 @@ func (p Problem) details() string {
 		text = "overdue: " + text
 	case p.Cause == StillTerminating:
 		text = "terminating: " + p.subject() + ", grace period ends " + plain.Time(p.Since)
-	case p.Cause == Failing, p.Cause == CreateRefused, p.Cause == DeleteRefused:
+	case p.Cause == Failing, p.Cause == CreateRefused, p.Cause == DeleteRefused, p.Cause == PatchRefused:
 		text = "failing: " + text
+	case p.Cause == GateClosed, p.Cause == GateHeld:
+		text = "held: " + text
 	case p.WasReady || p.Cause == NodeDown:
 		text = "not ready: " + text
 	default:
@@ -194,11 +196,11 @@ func (e *evaluation) causes() []string {
 		return []string{text}
 	}
 	var causes []string
-	if n := len(e.plan.Creates); n > 0 {
-		causes = append(causes, "creating "+plain.Count(n, "pod"))
-	}
-	if n := len(e.plan.Deletes); n > 0 {
-		causes = append(causes, "deleting "+plain.Count(n, "pod"))
+	verbs := [...]string{"creating ", "deleting ", "patching "}
+	for i, n := range [...]int{len(e.plan.Creates), len(e.plan.Deletes), len(e.plan.Updates)} {
+		if n > 0 {
+			causes = append(causes, verbs[i]+plain.Count(n, "pod"))
+		}
 	}
 	if reason := e.plan.Reason; reason != "" {
 		text := string(reason)

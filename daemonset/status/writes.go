@@ -17,6 +17,7 @@ type writes struct {
 	creates        map[string]bool // nodes
 	templateSince  time.Time       // earlier failures belong to another template
 	lastProgress   time.Time       // when the last pod was created or, in an update, became available
+	lastPod        time.Time       // when the last pod was created or patched
 	create, remove Problem         // refusals without their node; the cause is empty if there is none
 }
 
@@ -41,7 +42,7 @@ func (e *evaluation) readWrites() {
 			}
 		}
 	}
-	w.lastProgress = latest(w.lastProgress, created)
+	w.lastPod, w.lastProgress = created, latest(w.lastProgress, created)
 	w.create = e.refusal(CreateRefused, "FailedCreate", "SuccessfulCreate", created)
 	w.remove = e.refusal(DeleteRefused, "FailedDelete", "SuccessfulDelete", created)
 }
@@ -96,7 +97,7 @@ func (e *evaluation) writeProblem(report *daemonset.NodeReport) (Problem, bool) 
 	case node == nil:
 		return Problem{}, false
 	case !e.needsPod(report):
-		if !e.Changed[report.Name] {
+		if !e.Changed[report.Name] || report.Reason == daemonset.Patched {
 			return Problem{}, false
 		}
 		p = e.writes.remove

@@ -14,7 +14,7 @@ import (
 // DaemonSet. Lists of names are cut at 100 columns; [daemonset.Describe] has them all.
 func Plan(plan daemonset.Plan, o Options) string {
 	p := &page{Options: o}
-	p.groups(slices.Concat(podChanges(plan), otherChanges(plan), unchangedNodes(plan)))
+	p.groups(slices.Concat(podChanges(plan), methodChanges(plan), otherChanges(plan), unchangedNodes(plan), methods(plan)))
 	p.paragraph(cell{"blocked", yellow}, string(plan.Reason))
 	if s := plan.Status; s != nil {
 		text := fmt.Sprintf("%d desired, %d current, %d updated, %d ready, %d available",
@@ -41,11 +41,44 @@ func podChanges(plan daemonset.Plan) groups {
 	for _, c := range plan.Creates {
 		gs.add(cell{"create", green}, string(c.Reason), "pod", c.Node)
 	}
-	for _, d := range plan.Deletes {
+	for _, d := range inspect.DaemonDeletes(plan) {
 		gs.add(cell{"delete", red}, string(d.Reason), "pod", d.Node)
 	}
 	for _, f := range plan.Failures {
 		gs.add(cell{"backoff", yellow}, string(daemonset.FailedPod), "node", f.Node)
+	}
+	return gs
+}
+
+func methodChanges(plan daemonset.Plan) groups {
+	var gs groups
+	for _, u := range plan.Updates {
+		gs.add(cell{"patch", green}, string(u.Reason), "pod", u.Node)
+	}
+	for _, pull := range plan.Pulls {
+		gs.add(cell{"pull", cyan}, "the new images", "node", pull.Node)
+	}
+	for _, d := range plan.Deletes {
+		if d.Reason == daemonset.PullEnded {
+			gs.add(cell{"delete", cyan}, string(d.Reason), "pull pod", d.Node)
+		}
+	}
+	for _, r := range plan.Requests {
+		action := "send"
+		if r.Token == "" {
+			action = "withdraw"
+		}
+		gs.add(cell{action, cyan}, "a request to the gate", "node", r.Node)
+	}
+	return gs
+}
+
+func methods(plan daemonset.Plan) groups {
+	var gs groups
+	for _, n := range plan.Nodes {
+		if n.Method != nil {
+			gs.add(cell{text: "method"}, n.Method.String(), "node", n.Name)
+		}
 	}
 	return gs
 }
@@ -80,13 +113,7 @@ func otherChanges(plan daemonset.Plan) groups {
 
 // unchangedNodes returns the nodes that wait, those that keep their pod, and those that get none.
 func unchangedNodes(plan daemonset.Plan) groups {
-	changed := map[string]bool{}
-	for _, c := range plan.Creates {
-		changed[c.Node] = true
-	}
-	for _, d := range plan.Deletes {
-		changed[d.Node] = true
-	}
+	changed := inspect.NewIndex(daemonset.Snapshot{}, plan).Changed
 	var waiting, kept, skipped groups
 	wait, keep, skip := cell{"wait", yellow}, cell{text: "keep"}, cell{"skip", faint}
 	for _, n := range plan.Nodes {
@@ -96,6 +123,8 @@ func unchangedNodes(plan daemonset.Plan) groups {
 			skipped.add(skip, "left out by the policy", "node", n.Name)
 		case n.Reason != "":
 			waiting.add(wait, string(n.Reason), "node", n.Name)
+		case n.Analysis != "":
+			waiting.add(wait, string(n.Analysis), "node", n.Name)
 		case slices.ContainsFunc(n.Pods, inspect.IsOutdated):
 			kept.add(keep, "outdated", "node", n.Name)
 		case len(n.Pods) > 0:
@@ -142,7 +171,10 @@ func firstOf(count int) string {
 }
 
 func totals(plan daemonset.Plan) string {
-	text := fmt.Sprintf("%s to create, %d to delete", plain.Count(len(plan.Creates), "pod"), len(plan.Deletes))
+	text := fmt.Sprintf("%s to create, %d to delete", plain.Count(len(plan.Creates), "pod"), len(inspect.DaemonDeletes(plan)))
+	if len(plan.Updates) > 0 {
+		text += fmt.Sprintf(", %d to patch", len(plan.Updates))
+	}
 	if len(plan.Nodes) > 0 {
 		text = plain.Count(len(plan.Nodes), "node") + ": " + text
 	}

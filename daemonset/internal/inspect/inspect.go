@@ -13,8 +13,8 @@ import (
 // Index contains the objects of a snapshot and the changes of its plan.
 type Index struct {
 	Nodes   map[string]*corev1.Node
-	Pods    map[daemonset.Ref]*corev1.Pod
-	Changed map[string]bool // nodes on which the plan creates or deletes pods
+	Pods    map[daemonset.Ref]*corev1.Pod // a patched pod looks as if its patch had created it
+	Changed map[string]bool               // nodes on which the plan creates, patches or deletes daemon pods
 }
 
 // NewIndex returns the index of a snapshot and its plan. It ignores nil objects.
@@ -31,16 +31,24 @@ func NewIndex(s daemonset.Snapshot, p daemonset.Plan) Index {
 	}
 	for _, pod := range s.Objects.Pods {
 		if pod != nil {
-			index.Pods[daemonset.Ref{Namespace: pod.Namespace, Name: pod.Name, UID: pod.UID}] = pod
+			index.Pods[daemonset.Ref{Namespace: pod.Namespace, Name: pod.Name, UID: pod.UID}] = sincePatch(pod)
 		}
 	}
 	for _, c := range p.Creates {
 		index.Changed[c.Node] = true
 	}
-	for _, d := range p.Deletes {
+	for _, d := range DaemonDeletes(p) {
 		index.Changed[d.Node] = true
 	}
+	for _, u := range p.Updates {
+		index.Changed[u.Node] = true
+	}
 	return index
+}
+
+// DaemonDeletes returns the deletes of a plan without those of pull pods.
+func DaemonDeletes(p daemonset.Plan) []daemonset.PodDelete {
+	return slices.DeleteFunc(slices.Clone(p.Deletes), func(d daemonset.PodDelete) bool { return d.Reason == daemonset.PullEnded })
 }
 
 // IsOutdated reports whether a pod has an older revision and is not terminating.

@@ -61,11 +61,14 @@ func shownOptions(p daemonset.Plan, o daemonset.Options) daemonset.Options {
 
 func changeReasons(p daemonset.Plan) map[string]daemonset.Reason {
 	reasons := map[string]daemonset.Reason{}
-	for _, d := range p.Deletes {
+	for _, d := range DaemonDeletes(p) {
 		reasons[d.Node] = d.Reason
 	}
 	for _, c := range p.Creates {
 		reasons[c.Node] = c.Reason
+	}
+	for _, u := range p.Updates {
+		reasons[u.Node] = daemonset.Patched
 	}
 	return reasons
 }

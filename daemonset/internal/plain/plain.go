@@ -79,3 +79,6 @@ func Time(t time.Time) string {
 	}
 	return t.UTC().Format(time.RFC3339)
 }
+
+// MarkPrefix begins the annotations that stand for unknown fields of a template.
+const MarkPrefix = "unknown-field/"

@@ -6,24 +6,27 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 )
 
-// planJSON is the JSON output of the command plan for a DaemonSet. All fields except Rollout and Error are always present, and lists
+// planJSON is the JSON output of the command plan for a DaemonSet. All fields without omitempty are always present, and lists
 // are never null.
 type planJSON struct {
-	DaemonSet     string                 `json:"daemonSet"`
-	Revision      revisionJSON           `json:"revision"`
-	Creates       []changeJSON           `json:"creates"`
-	Deletes       []changeJSON           `json:"deletes"`
-	Adopts        []string               `json:"adopts"`
-	Releases      []string               `json:"releases"`
-	Relabels      []string               `json:"relabels"`
-	Status        appsv1.DaemonSetStatus `json:"status"`
-	StatusChanged bool                   `json:"statusChanged"`
-	Events        []eventJSON            `json:"events"`
-	Deferred      deferredJSON           `json:"deferred"`
-	RequeueAfter  string                 `json:"requeueAfter"`
-	Nodes         []nodeJSON             `json:"nodes"`
-	Rollout       *daemonset.Rollout     `json:"rollout,omitempty"`
-	Error         string                 `json:"error,omitempty"`
+	DaemonSet     string                  `json:"daemonSet"`
+	Revision      revisionJSON            `json:"revision"`
+	Creates       []changeJSON            `json:"creates"`
+	Deletes       []changeJSON            `json:"deletes"`
+	Pulls         []changeJSON            `json:"pulls,omitempty"`
+	Requests      []daemonset.GateRequest `json:"requests,omitempty"`
+	Updates       []daemonset.PodUpdate   `json:"updates,omitempty"`
+	Adopts        []string                `json:"adopts"`
+	Releases      []string                `json:"releases"`
+	Relabels      []string                `json:"relabels"`
+	Status        appsv1.DaemonSetStatus  `json:"status"`
+	StatusChanged bool                    `json:"statusChanged"`
+	Events        []eventJSON             `json:"events"`
+	Deferred      deferredJSON            `json:"deferred"`
+	RequeueAfter  string                  `json:"requeueAfter"`
+	Nodes         []nodeJSON              `json:"nodes"`
+	Rollout       *daemonset.Rollout      `json:"rollout,omitempty"`
+	Error         string                  `json:"error,omitempty"`
 }
 
 type revisionJSON struct {
@@ -53,10 +56,12 @@ type deferredJSON struct {
 }
 
 type nodeJSON struct {
-	Name     string              `json:"name"`
-	Decision string              `json:"decision"`
-	Reason   daemonset.Reason    `json:"reason"`
-	Findings []placement.Finding `json:"findings"`
+	Name     string                `json:"name"`
+	Decision string                `json:"decision"`
+	Reason   daemonset.Reason      `json:"reason"`
+	Findings []placement.Finding   `json:"findings"`
+	Method   *daemonset.NodeMethod `json:"method,omitempty"`
+	Analysis string                `json:"analysis,omitempty"`
 }
 
 func planToJSON(p planned) planJSON {
@@ -71,6 +76,11 @@ func planToJSON(p planned) planJSON {
 		Deletes: each(plan.Deletes, func(d daemonset.PodDelete) changeJSON {
 			return changeJSON{Pod: d.Pod.Name, Node: d.Node, Reason: d.Reason}
 		}),
+		Pulls: each(plan.Pulls, func(pull daemonset.PodPull) changeJSON {
+			return changeJSON{Pod: pull.Pod.Name, Node: pull.Node, Reason: daemonset.Pulling}
+		}),
+		Requests:      plan.Requests,
+		Updates:       plan.Updates,
 		Adopts:        []string{},
 		Releases:      []string{},
 		Relabels:      each(plan.Relabels, func(l daemonset.Relabel) string { return l.Pod.Name }),
@@ -81,7 +91,7 @@ func planToJSON(p planned) planJSON {
 		Deferred: deferredJSON(plan.Deferred),
 		Nodes: each(plan.Nodes, func(n daemonset.NodeReport) nodeJSON {
 			findings := append([]placement.Finding{}, n.Placement.Findings...)
-			return nodeJSON{Name: n.Name, Decision: n.Placement.Decision.String(), Reason: n.Reason, Findings: findings}
+			return nodeJSON{Name: n.Name, Decision: n.Placement.Decision.String(), Reason: n.Reason, Findings: findings, Method: n.Method, Analysis: string(n.Analysis)}
 		}),
 	}
 	for _, claim := range plan.Claims {

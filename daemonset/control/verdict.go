@@ -1,0 +1,86 @@
+package control
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
+	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
+	"github.com/daemonplan/daemonplan/rollout"
+)
+
+// PodPatch is a JSON merge patch for a pod, with its UID and resource version as preconditions.
+type PodPatch struct {
+	Name  string
+	Patch []byte
+}
+
+// Verdict gives the result of an analysis. Unless expected is empty, it must be the current attempt as HASH/NUMBER.
+//
+// Passing changes the failed verdicts if there are any, and otherwise needs a stage that awaits it. Failing applies to the
+// pods that await a verdict, or else to all updated pods.
+func Verdict(s daemonset.Snapshot, passed bool, expected string) (Change, error) {
+	plan, err := planOf(s)
+	if err != nil {
+		return Change{}, err
+	}
+	ds, attempt := s.Objects.DaemonSet, fmt.Sprintf("%s/%d", plan.Revision.Hash, plan.Revision.Number)
+	switch err := cmp.Or(checkFollowed(ds), policyError(&plan)); {
+	case err != nil:
+		return Change{}, err
+	case cmp.Or(expected, attempt) != attempt:
+		return Change{}, fmt.Errorf("the current attempt is %s, not %.80q; no verdict was given", attempt, expected)
+	case plan.Rollout == nil, specOf(ds).Analysis == "":
+		return Change{}, errors.New("a verdict has no effect, because the rollout policy lacks analysis: external")
+	case plan.Rollout.WayBack:
+		return Change{}, fmt.Errorf("attempt %s takes no verdict, because it is complete or its revision was stable", attempt)
+	}
+	pods := judgedPods(s, &plan, passed)
+	if len(pods) == 0 {
+		return Change{}, fmt.Errorf("no pods of attempt %s await this verdict; its phase is %s", attempt, plan.Rollout.Phase)
+	}
+	word, labels := "failed", object{rollout.FailedLabel: plan.Revision.Hash, rollout.PassedLabel: nil}
+	if passed {
+		word, labels = "passed", object{rollout.PassedLabel: plan.Revision.Hash, rollout.FailedLabel: nil}
+	}
+	c := newChange(ds, fmt.Sprintf("Attempt %s has %s on %s.", attempt, word, plain.Count(len(pods), "pod")))
+	for _, pod := range pods {
+		patch, _ := json.Marshal(object{"metadata": object{"uid": pod.UID, "resourceVersion": pod.ResourceVersion, "labels": labels}}) // only strings
+		c.Pods = append(c.Pods, PodPatch{Name: pod.Name, Patch: patch})
+	}
+	return c, nil
+}
+
+func judgedPods(s daemonset.Snapshot, plan *daemonset.Plan, passed bool) []*corev1.Pod {
+	pods, r := updatedPods(s, plan), plan.Rollout
+	failed, awaiting := pods[rollout.AnalysisFailed], pods[rollout.AwaitingAnalysis]
+	switch {
+	case !passed && len(failed)+len(awaiting) == 0:
+		return pods[""]
+	case !passed:
+		return append(failed, awaiting...)
+	case len(failed) > 0:
+		return failed
+	case r.Phase == rollout.AwaitingAnalysis, hidesStage(r) && r.Baked+len(awaiting) == r.Members:
+		return awaiting
+	}
+	return nil
+}
+
+// updatedPods returns the live updated pods by the state of their analysis.
+func updatedPods(s daemonset.Snapshot, plan *daemonset.Plan) map[rollout.Phase][]*corev1.Pod {
+	index, pods := inspect.NewIndex(s, *plan), map[rollout.Phase][]*corev1.Pod{}
+	for _, n := range plan.Nodes {
+		for _, pod := range n.Pods {
+			if pod.Updated && pod.State == daemonset.Live {
+				pods[n.Analysis] = append(pods[n.Analysis], index.Pods[pod.Ref])
+			}
+		}
+	}
+	return pods
+}

@@ -1,0 +1,143 @@
+package status
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
+	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
+	"github.com/daemonplan/daemonplan/rollout"
+)
+
+// method contains the pulls, requests and patches of an update, by node.
+type method struct {
+	pulls    map[string]*corev1.Pod // the newest pull pod
+	refusals map[string]Problem     // for each planned write; the cause is empty unless an event shows a refusal
+	refused  bool                   // on any node
+}
+
+// readMethod also removes the deletes of pull pods from the plan, because they are no progress.
+func (e *evaluation) readMethod() {
+	m := &e.method
+	m.pulls, m.refusals, e.plan.Deletes = e.pullPods(), map[string]Problem{}, inspect.DaemonDeletes(e.plan)
+	add := func(node string, p Problem) { m.refusals[node], m.refused = p, m.refused || p.Cause != "" }
+	patch := e.refusal(PatchRefused, "FailedPatch", "SuccessfulPatch", e.writes.lastPod)
+	for _, pull := range e.plan.Pulls {
+		add(pull.Node, e.writes.create)
+	}
+	for _, r := range e.plan.Requests {
+		add(r.Node, patch)
+	}
+	for _, u := range e.plan.Updates {
+		add(u.Node, patch)
+	}
+}
+
+func (e *evaluation) pullPods() map[string]*corev1.Pod {
+	pulls := map[string]*corev1.Pod{}
+	for _, pod := range e.snapshot.Objects.Pods {
+		if owner, ok := daemonset.PullFor(pod); !ok || owner.UID != e.ds.UID {
+			continue
+		}
+		other := pulls[pod.Spec.NodeName]
+		if other == nil || cmp.Or(pod.CreationTimestamp.Compare(other.CreationTimestamp.Time), cmp.Compare(pod.Name, other.Name)) > 0 {
+			pulls[pod.Spec.NodeName] = pod
+		}
+	}
+	return pulls
+}
+
+// gateOf returns the label of the gate on a node, as "key=value". It is empty if there is none.
+func (e *evaluation) gateOf(name string) string {
+	if r, node := e.plan.Rollout, e.Nodes[name]; r != nil && r.Method.Gate != "" && node != nil {
+		if value, ok := node.Labels[r.Method.Gate]; ok {
+			return r.Method.Gate + "=" + plain.Clip(value)
+		}
+	}
+	return ""
+}
+
+// isDetained reports whether a gate or a verdict keeps a node incomplete, whatever the state of its pod.
+func (e *evaluation) isDetained(report *daemonset.NodeReport) bool {
+	return report.Analysis == rollout.AnalysisFailed || report.Reason == daemonset.GateClosed || e.gateOf(report.Name) != ""
+}
+
+// methodProblem returns the problem of a verdict, a pull, a gate or a patch, without its node.
+func (e *evaluation) methodProblem(report *daemonset.NodeReport) (Problem, bool) {
+	refusal, written := e.method.refusals[report.Name]
+	switch pull := e.method.pulls[report.Name]; {
+	case report.Analysis == rollout.AnalysisFailed:
+		pod := e.livePod(report, true)
+		return Problem{
+			Pod: pod.Name, Cause: AnalysisFailed, Overdue: true,
+			Evidence: "the pod has the label " + rollout.FailedLabel + "=" + pod.Labels[rollout.FailedLabel],
+			Next:     "Correct or undo the pod template. If the verdict was wrong, " + e.howToPass(),
+		}, true
+	case written:
+		return refusal, refusal.Cause != ""
+	case pull != nil && slices.Contains([]daemonset.Reason{daemonset.Pulling, daemonset.PullFailed}, report.Reason):
+		return e.pullProblem(pull, report.Reason == daemonset.PullFailed), true
+	case !e.isDetained(report) || e.Changed[report.Name]:
+		return Problem{}, false
+	}
+	return e.gateProblem(report)
+}
+
+// livePod returns the first live pod that is updated, or that is not. It returns an empty pod if there is none.
+func (e *evaluation) livePod(report *daemonset.NodeReport, updated bool) *corev1.Pod {
+	for _, r := range report.Pods {
+		if pod := e.Pods[r.Ref]; pod != nil && r.State == daemonset.Live && r.Updated == updated {
+			return pod
+		}
+	}
+	return &corev1.Pod{}
+}
+
+// howToPass names the attempt, so that the command cannot pass a later one. The plugin knows no custom resources.
+func (e *evaluation) howToPass() string {
+	r := e.plan.Revision
+	if kind := e.plan.Owner.Kind; kind != "" && kind != string(daemonset.DaemonSetKind) {
+		return "label the pods with " + rollout.PassedLabel + "=" + r.Hash + " as their only verdict."
+	}
+	return fmt.Sprintf("run: kubectl dsplan verdict --namespace %s %s passed %s/%d", e.ds.Namespace, e.ds.Name, r.Hash, r.Number)
+}
+
+func (e *evaluation) pullProblem(pull *corev1.Pod, failed bool) Problem {
+	p := Problem{Node: pull.Spec.NodeName, Pod: pull.Name, Cause: Pulling, Since: pull.CreationTimestamp.Time, Overdue: failed}
+	switch rollout.PullStateOf(pull) {
+	case rollout.PullRejected:
+		p.Cause, p.Reason, p.Text = PullFailed, plain.Clip(pull.Status.Reason), plain.Join(": ", pull.Status.Reason, pull.Status.Message)
+	case rollout.PullFailing:
+		p.Reason, p.Text = inspect.WaitingContainer(pull, func(r string) bool { return causeOf(r) != "" && r != "CreateContainerError" })
+		p.Cause, p.Next = PullFailed, "The old pod stays. "+causeAdvice(causeOf(p.Reason))
+		e.cite(&p, pull, time.Time{}, "Failed pull image", "InspectFailed")
+		e.cite(&p, pull, time.Time{}, "FailedToRetrieveImagePullSecret")
+	case rollout.PullMissing, rollout.PullRunning, rollout.PullDone:
+		p.Text = "the pull pod does not have all new images yet"
+		e.cite(&p, pull, time.Time{}, "Pulling", "FailedCreatePodSandBox", "NetworkNotReady")
+	}
+	return p
+}
+
+// gateProblem returns false while the gate waits for the update. A label has no time, so a release is due from when the pod is available.
+func (e *evaluation) gateProblem(report *daemonset.NodeReport) (Problem, bool) {
+	old, label := e.livePod(report, false), e.gateOf(report.Name)
+	p := Problem{Cause: GateHeld, Evidence: "the node has the label " + label}
+	token := old.Labels[rollout.RequestLabel]
+	if report.Reason == daemonset.GateClosed {
+		if r := e.plan.Rollout; r != nil && label == "" {
+			p.Evidence = "no program has answered, because the node lacks the label " + r.Method.Gate
+		}
+		asked, _ := time.Parse(time.RFC3339, old.Annotations[rollout.RequestTimeAnnotation]) // without it, the last progress counts
+		p.Pod, p.Cause, p.Since, p.Text = old.Name, GateClosed, cmp.Or(asked, e.writes.lastProgress), "the token is "+plain.Clip(token)
+		return p, true
+	}
+	ready := notReadySince(e.livePod(report, true)).Add(time.Duration(e.ds.Spec.MinReadySeconds) * time.Second)
+	p.Since = latest(ready, e.writes.templateSince)
+	return p, token == "" && (isAvailable(report) || !report.Placement.Decision.ShouldRun())
+}
