@@ -89,7 +89,8 @@ func HandBack(s daemonset.Snapshot) (Change, error) {
 	c.remove(policy.Annotation)
 	c.remove(policy.PausedAnnotation)
 	c.remove(policy.ApprovedAnnotation)
-	if plan, err := planOf(s); err != nil {
+	plan, err := planOf(s)
+	if err != nil {
 		c.warn("This can release an update, without stages, approval or pause.")
 	} else if n := outdatedNodes(&plan); n > 0 {
 		c.warn(fmt.Sprintf("This releases the update to revision %s on %s, without stages, approval or pause.", plan.Revision.Hash, plain.Count(n, "node")))

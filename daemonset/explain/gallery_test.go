@@ -63,6 +63,9 @@ func (g *gallery) text() string {
 func (g *gallery) addPlan(source string, s daemonset.Snapshot, p daemonset.Plan) {
 	for _, node := range explain.Nodes(s, p) {
 		g.add(string(node.Reason), source, explain.Describe(node))
+		if node.Method != nil {
+			g.add(string(node.Method.Reason), source, explain.Describe(node))
+		}
 		for _, a := range node.Actions {
 			g.add(string(a.Reason), source, explain.Describe(node))
 		}
@@ -101,10 +104,14 @@ func TestGallery(t *testing.T) {
 		}))
 		require.NoError(t, err, path)
 	}
+	for _, tt := range methodCases() {
+		s, p := tt.build(t)
+		g.addPlan(tt.name, s, p)
+	}
 	for _, f := range crowdedNode(t) {
 		g.add(string(f.Code), "a crowded node", fmt.Sprintf("  because %s\n    %s\n", f.Text(), f.Remedy))
 	}
-	plantest.GoldenText(t, golden, g.text())
+	plantest.GoldenText(t, golden, pullName.ReplaceAllString(g.text(), "-pull"))
 }
 
 // crowdedNode returns all findings of package fit. The pod requests more than the node has.

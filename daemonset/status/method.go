@@ -25,10 +25,14 @@ type method struct {
 func (e *evaluation) readMethod() {
 	m := &e.method
 	m.pulls, m.refusals, e.plan.Deletes = e.pullPods(), map[string]Problem{}, inspect.DaemonDeletes(e.plan)
-	add := func(node string, p Problem) { m.refusals[node], m.refused = p, m.refused || p.Cause != "" }
+	add := func(node string, p Problem) {
+		p.Overdue = p.Reason == "Forbidden" // time does not help
+		m.refusals[node], m.refused = p, m.refused || p.Cause != ""
+	}
+	create := e.refusal(CreateRefused, "FailedPull", string(Pulling), e.writes.lastPod)
 	patch := e.refusal(PatchRefused, "FailedPatch", "SuccessfulPatch", e.writes.lastPod)
 	for _, pull := range e.plan.Pulls {
-		add(pull.Node, e.writes.create)
+		add(pull.Node, create)
 	}
 	for _, r := range e.plan.Requests {
 		add(r.Node, patch)
@@ -138,6 +142,17 @@ func (e *evaluation) gateProblem(report *daemonset.NodeReport) (Problem, bool) {
 		return p, true
 	}
 	ready := notReadySince(e.livePod(report, true)).Add(time.Duration(e.ds.Spec.MinReadySeconds) * time.Second)
-	p.Since = latest(ready, e.writes.templateSince)
+	p.Since = latest(ready, e.attemptSince())
 	return p, token == "" && (isAvailable(report) || !report.Placement.Decision.ShouldRun())
+}
+
+// attemptSince prefers the record, because only it has the time of an undo.
+func (e *evaluation) attemptSince() time.Time {
+	for _, r := range e.snapshot.Objects.Revisions {
+		if r != nil && r.Namespace == e.ds.Namespace && r.Name == e.plan.Revision.Name {
+			record, _ := rollout.ParseRecord([]byte(r.Annotations[daemonset.RecordAnnotation])) // the plan reports errors
+			return latest(e.writes.templateSince, record.Started)
+		}
+	}
+	return e.writes.templateSince
 }

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+
+	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 )
 
 // nextStep says what the user can do. It is empty while a pod starts or stops normally. A command comes last, so that users
@@ -49,6 +51,8 @@ func specialAdvice(p *Problem) string {
 		return "Check the probe and its time limits, and read the log: $previous"
 	case p.Cause == CrashLoop && p.Reason == "" && strings.Contains(text, "exit code 0 "):
 		return "Containers of a DaemonSet must keep running. Move work that ends into an init container. Read the log: $previous"
+	case p.Text == inspect.UnfinishedPatch:
+		return "The kubelet has not started the new containers. See the events: $pod"
 	case p.Reason != "Unschedulable":
 		return ""
 	case strings.Contains(text, "persistentvolume"):
@@ -125,8 +129,8 @@ func refuser(message string) (reason, next string) {
 		{" limit of ", "LimitRange", "Set a limit in the pod template. A LimitRange or a webhook adds one that is below the request."},
 		{" ratio per ", "LimitRange", "Bring the limit as close to the request as the LimitRange of the namespace demands."},
 		{" usage per ", "LimitRange", "Set requests and limits that the LimitRange of the namespace allows."},
-		{` cannot patch resource "pods"`, "Forbidden", "Allow the program to patch pods. Steering needs its optional role for this."},
-		{` cannot create resource "pods"`, "Forbidden", "Allow the program to create pods. Steering needs its optional role for this."},
+		{` cannot patch resource "pods"`, "Forbidden", "Allow the program to patch pods. Steering needs the role daemonplan-steer-methods."},
+		{` cannot create resource "pods"`, "Forbidden", "Allow the program to create pods. Steering needs the role daemonplan-steer-methods."},
 	} {
 		if strings.Contains(" "+message, r.part) {
 			return r.reason, r.next

@@ -85,7 +85,7 @@ func (e *evaluation) activity() Activity {
 	switch {
 	case e.report.Phase == Complete, e.report.Phase == Terminating, e.plan.Reason == daemonset.SelectsEverything:
 		return Idle
-	case e.rollingOut:
+	case e.rollingOut, e.plan.Rollout != nil && e.plan.Rollout.Held > 0:
 		return RollingOut
 	case e.incomplete > 0 || e.changesPods():
 		return Repairing

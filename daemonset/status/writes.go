@@ -2,6 +2,7 @@ package status
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -74,7 +75,9 @@ func (e *evaluation) refusal(cause Cause, failed, succeeded string, success time
 	if v, ok := newest(e.events.ofOwner, func(v event) bool { return v.Reason == succeeded }); ok {
 		success = latest(success, v.last)
 	}
-	holds := func(v event) bool { return v.Reason == failed && !v.last.Before(success) }
+	holds := func(v event) bool { // after an invalid patch, the Driver replaces the pod
+		return v.Reason == failed && !v.last.Before(success) && !strings.HasPrefix(v.Message, "Replacing pod ")
+	}
 	last, ok := newest(e.events.ofOwner, holds)
 	if !ok {
 		return Problem{}

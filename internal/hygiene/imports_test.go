@@ -22,7 +22,7 @@ var imports = map[string][]string{
 	"daemonset/internal/condition": nil,
 	"daemonset":                    {"daemonset/internal/condition", "rollout/policy", "daemonset/internal/plain", "placement", "placement/fit", "rollout", "backoff", "expectations"},
 	"daemonset/events":             {"daemonset", "placement"},
-	"daemonset/internal/inspect":   {"daemonset/steer", "placement/fit", "daemonset", "daemonset/internal/plain"},
+	"daemonset/internal/inspect":   {"daemonset/steer", "placement/fit", "rollout", "daemonset", "daemonset/internal/plain"},
 	"daemonset/explain":            {"daemonset/status", "daemonset", "daemonset/steer", "daemonset/internal/inspect", "daemonset/internal/plain", "placement", "rollout", "rollout/policy"},
 	"daemonset/diff":               {"daemonset", "daemonset/internal/inspect", "daemonset/internal/plain", "daemonset/explain", "daemonset/internal/capacity", "daemonset/steer", "placement", "rollout"},
 	"daemonset/status":             {"placement", "daemonset", "daemonset/steer", "daemonset/internal/inspect", "daemonset/internal/plain", "rollout", "backoff"},

@@ -31,7 +31,8 @@ type textConstant struct {
 // comment. Each text has one meaning in the whole module, and a golden file shows it.
 func TestReasons(t *testing.T) {
 	explained := goldenText(t, "daemonset/explain/testdata")
-	other := goldenText(t, "daemonset/status/testdata", "daemonset/status/testdata/diagnosis", "daemonset/steer/testdata", "examples/dsplan/testdata/golden")
+	other := goldenText(t, "daemonset/status/testdata", "daemonset/status/testdata/diagnosis", "daemonset/steer/testdata",
+		"daemonset/explain/testdata/methods", "examples/dsplan/testdata/golden")
 	count := map[string]int{"Reason": 0, "Code": 0, "Phase": 0, "Activity": 0, "Cause": 0, "Effect": 0} // by type
 	reasons := map[string]string{}
 	for _, s := range load(t, root, "./placement", "./rollout", "./daemonset/...") {

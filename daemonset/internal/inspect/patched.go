@@ -9,6 +9,9 @@ import (
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
+// UnfinishedPatch is the message of a Ready condition that is still about the old containers.
+const UnfinishedPatch = "the new containers of the patch are not ready yet"
+
 // sincePatch returns a copy of a patched pod without the times and restarts of its old images. It returns other pods as they are.
 func sincePatch(pod *corev1.Pod) *corev1.Pod {
 	patch := rollout.PatchOf(pod)
@@ -35,7 +38,7 @@ func correctReady(pod *corev1.Pod, patch *rollout.Patch) {
 		switch c := &pod.Status.Conditions[i]; {
 		case c.Type != corev1.PodReady:
 		case !finished && c.Status == corev1.ConditionTrue:
-			c.LastTransitionTime.Time, c.Message = started, "the new containers of the patch are not ready yet"
+			c.LastTransitionTime.Time, c.Message = started, UnfinishedPatch
 		case c.LastTransitionTime.Time.Before(started):
 			c.LastTransitionTime.Time = started
 		}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/dump"
+	"github.com/daemonplan/daemonplan/rollout/policy"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes/scheme"
@@ -25,7 +26,7 @@ const (
 type podScope int
 
 const (
-	selectedPods  podScope = iota // those that the DaemonSets select
+	selectedPods  podScope = iota // those that the DaemonSets select, and their pull pods
 	namespacePods                 // also those that a DaemonSet must release
 	allPods                       // also those that use resources of the nodes
 )
@@ -131,6 +132,12 @@ func (l *listing) readSelectedPods(ctx context.Context) error {
 		}
 		if err := l.list(ctx, "pods", options, ds.Namespace); err != nil {
 			return err
+		}
+		if metav1.HasAnnotation(ds.Objects.DaemonSet.ObjectMeta, policy.Annotation) { // the selector matches no pull pods
+			options.LabelSelector = daemonset.PullLabel + "=" + string(ds.Objects.DaemonSet.UID)
+			if err := l.list(ctx, "pods", options, ds.Namespace); err != nil {
+				return err
+			}
 		}
 	}
 	return nil

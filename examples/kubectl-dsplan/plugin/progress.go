@@ -3,6 +3,7 @@ package plugin
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/daemonplan/daemonplan/daemonset/control"
@@ -28,9 +29,21 @@ func (s *statusReader) progress(report status.Report, ds *appsv1.DaemonSet) stri
 		if warning := control.Unattended(ds); warning != "" {
 			rollout.Message = warning + " " + rollout.Message
 		}
+		rollout.Message, report.Problems = s.completeVerdict(rollout.Message), slices.Clone(report.Problems)
+		for i := range report.Problems {
+			report.Problems[i].Next = s.completeVerdict(report.Problems[i].Next)
+		}
 		report.Rollout = &rollout
 	}
 	return summary.Progress(report, s.style())
+}
+
+// completeVerdict adds the cluster to advice that ends with the command verdict.
+func (s *statusReader) completeVerdict(advice string) string {
+	if strings.Contains(advice, "kubectl dsplan verdict ") {
+		return advice + s.clusterFlags()
+	}
+	return advice
 }
 
 // clusterFlags repeats the flags that select the cluster, so that a copied command does not change another one. It omits credentials.

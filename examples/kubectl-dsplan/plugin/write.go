@@ -93,6 +93,9 @@ func (w *writer) send(ctx context.Context, ds *appsv1.DaemonSet, c control.Chang
 	if w.dryRun == "server" {
 		options.DryRun = []string{metav1.DryRunAll}
 	}
+	if len(c.Pods) > 0 {
+		return ds, w.sendToPods(ctx, ds, c, options)
+	}
 	for start := time.Now(); ; {
 		patch, err := c.Patch(ds)
 		if err != nil {
@@ -106,6 +109,24 @@ func (w *writer) send(ctx context.Context, ds *appsv1.DaemonSet, c control.Chang
 			return nil, err
 		}
 	}
+}
+
+// sendToPods checks the DaemonSet before each pod, so that a verdict stops when another attempt begins.
+func (w *writer) sendToPods(ctx context.Context, ds *appsv1.DaemonSet, c control.Change, options metav1.PatchOptions) error {
+	for i, pod := range c.Pods {
+		current, err := w.getDaemonSet(ctx, ds.Name)
+		if err == nil {
+			_, err = c.Patch(current)
+		}
+		if err == nil {
+			_, err = w.client.CoreV1().Pods(ds.Namespace).Patch(ctx, pod.Name, types.MergePatchType, pod.Patch, options)
+		}
+		if err != nil {
+			w.warnf("stopped at pod %s, after %d of %d pods", pod.Name, i, len(c.Pods))
+			return err
+		}
+	}
+	return nil
 }
 
 // awaitProgram only warns, because the write has succeeded.

@@ -20,6 +20,7 @@ func (a *app) writeCommands() []*cobra.Command {
 	return []*cobra.Command{
 		a.steerCommand(),
 		a.approveCommand(),
+		a.verdictCommand(),
 		simple("pause NAME", "Pause the updates of a DaemonSet", control.Pause),
 		simple("resume NAME", "End a pause", control.Resume),
 		simple("abort NAME", "Return to the stable revision, and end a pause", control.Abort),
@@ -39,6 +40,27 @@ func (a *app) approveCommand() *cobra.Command {
 	cmd.Long = cmd.Short + ".\n\nWith HASH/NUMBER, approve only that attempt, even before its first stage is complete. --dry-run shows the current attempt." +
 		"\nWith the HASH that status prints, approve only that revision, and not in advance."
 	cmd.Args = arguments(1, 2)
+	return cmd
+}
+
+func (a *app) verdictCommand() *cobra.Command {
+	w := &writer{app: a}
+	cmd := w.command("verdict NAME passed|failed [HASH/NUMBER]", "Give the result of an analysis", func(ctx context.Context, args []string) error {
+		if len(args) < 2 {
+			return usagef("the verdict is missing; want passed or failed")
+		}
+		passed, expected := args[1] == "passed", strings.Join(args[2:], "")
+		switch {
+		case !passed && args[1] != "failed":
+			return usagef("the verdict is %q; want passed or failed", args[1])
+		case len(args) > 2 && expected == "":
+			return usagef("the attempt is empty; want HASH/NUMBER")
+		}
+		return w.change(ctx, args[0], func(s daemonset.Snapshot) (control.Change, error) { return control.Verdict(s, passed, expected) })
+	})
+	cmd.Long = cmd.Short + ".\n\npassed changes the failed verdicts, or else labels the pods of the stage that awaits it." +
+		"\nfailed labels the pods that await a verdict, or else all updated pods.\nWith HASH/NUMBER, judge only that attempt."
+	cmd.Args = arguments(1, 3)
 	return cmd
 }
 
