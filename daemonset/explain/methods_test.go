@@ -112,6 +112,18 @@ func patched(age int) edit {
 	}
 }
 
+func stalled(o *daemonset.Objects, _ daemonset.Plan) {
+	o.DaemonSet.Status.Conditions = []appsv1.DaemonSetCondition{{Type: daemonset.Stalled, Status: corev1.ConditionTrue, Message: `cannot patch resource "pods"`}}
+}
+
+// failLast stores the record of a running update, and then lets a pod fail when all are updated.
+func failLast(o *daemonset.Objects, p daemonset.Plan) {
+	for _, c := range p.Revisions {
+		o.Revisions[c.Revision.Revision-1] = c.Revision
+	}
+	o.Pods[0].Labels[rollout.FailedLabel], o.Pods[1].Labels[appsv1.ControllerRevisionHashLabelKey] = p.Revision.Hash, p.Revision.Hash
+}
+
 func methodCases() []methodCase {
 	const pull, gate, inPlace, steps = "prePull: true", "gate: example.com/drained", "inPlace: true", "{steps: [1], analysis: external}"
 	done := corev1.PodStatus{Phase: corev1.PodFailed, ContainerStatuses: []corev1.ContainerStatus{{ImageID: "id"}}}
@@ -130,6 +142,8 @@ func methodCases() []methodCase {
 		{"a quota", pull, 0, nil, refused(11, "FailedPull", "exceeded quota"), status.Stalled, "CreateRefused (ResourceQuota)"},
 		{"a forbidden pull", pull, 0, nil, refused(0, "FailedPull", `cannot create resource "pods"`), status.Stalled, "CreateRefused (Forbidden)"},
 		{"a forbidden request", gate, 0, nil, refused(0, "FailedPatch", `cannot patch resource "pods"`), status.Stalled, "PatchRefused (Forbidden)"},
+		{"no events", gate, 0, nil, stalled, status.Stalled, "PatchRefused (Forbidden)"},
+		{"a failed last pod", steps, 1, nil, failLast, status.Stalled, "AnalysisFailed on node a"},
 		{"a new request", gate, 0, nil, requested(1), status.Waiting, "GateClosed: 1 node"},
 		{"a silent gate", gate, 0, nil, requested(11), status.Stalled, "GateClosed on node a"},
 		{"the last gate", gate, 2, nil, held(time.Minute), status.Waiting, "GateHeld: 1 node"},

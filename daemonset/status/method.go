@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -29,8 +30,9 @@ func (e *evaluation) readMethod() {
 		p.Overdue = p.Reason == "Forbidden" // time does not help
 		m.refusals[node], m.refused = p, m.refused || p.Cause != ""
 	}
-	create := e.refusal(CreateRefused, "FailedPull", string(Pulling), e.writes.lastPod)
-	patch := e.refusal(PatchRefused, "FailedPatch", "SuccessfulPatch", e.writes.lastPod)
+	pulled, asked := e.lastMethodWrites()
+	create := cmp.Or(e.refusal(CreateRefused, "FailedPull", string(Pulling), pulled), e.storedRefusal(CreateRefused, "create"))
+	patch := cmp.Or(e.refusal(PatchRefused, "FailedPatch", "SuccessfulPatch", asked), e.storedRefusal(PatchRefused, "patch"))
 	for _, pull := range e.plan.Pulls {
 		add(pull.Node, create)
 	}
@@ -40,6 +42,36 @@ func (e *evaluation) readMethod() {
 	for _, u := range e.plan.Updates {
 		add(u.Node, patch)
 	}
+}
+
+// lastMethodWrites returns when a create and a patch last worked. Steering publishes no events for that.
+func (e *evaluation) lastMethodWrites() (pulled, asked time.Time) {
+	pulled, asked = e.writes.lastPod, e.writes.lastPod
+	for i := range e.plan.Nodes {
+		if n := &e.plan.Nodes[i]; n.Method != nil {
+			asked = latest(asked, requestTime(e.livePod(n, false)))
+			if pull := e.method.pulls[n.Name]; pull != nil {
+				pulled = latest(pulled, pull.CreationTimestamp.Time)
+			}
+		}
+	}
+	return pulled, asked
+}
+
+func requestTime(pod *corev1.Pod) time.Time {
+	at, _ := time.Parse(time.RFC3339, pod.Annotations[rollout.RequestTimeAnnotation]) // zero means unknown
+	return at
+}
+
+// storedRefusal finds a missing permission without events.
+func (e *evaluation) storedRefusal(cause Cause, verb string) (p Problem) {
+	for _, c := range e.ds.Status.Conditions {
+		if c.Type == daemonset.Stalled && c.Status == corev1.ConditionTrue && strings.Contains(c.Message, "cannot "+verb+` resource "pods"`) {
+			p = Problem{Cause: cause, Text: oneLine(c.Message), Since: c.LastTransitionTime.Time, Evidence: "condition Stalled of the DaemonSet"}
+			p.Reason, p.Next = refuser(c.Message)
+		}
+	}
+	return p
 }
 
 func (e *evaluation) pullPods() map[string]*corev1.Pod {
@@ -137,8 +169,7 @@ func (e *evaluation) gateProblem(report *daemonset.NodeReport) (Problem, bool) {
 		if r := e.plan.Rollout; r != nil && label == "" {
 			p.Evidence = "no program has answered, because the node lacks the label " + r.Method.Gate
 		}
-		asked, _ := time.Parse(time.RFC3339, old.Annotations[rollout.RequestTimeAnnotation]) // without it, the last progress counts
-		p.Pod, p.Cause, p.Since, p.Text = old.Name, GateClosed, cmp.Or(asked, e.writes.lastProgress), "the token is "+plain.Clip(token)
+		p.Pod, p.Cause, p.Since, p.Text = old.Name, GateClosed, cmp.Or(requestTime(old), e.writes.lastProgress), "the token is "+plain.Clip(token)
 		return p, true
 	}
 	ready := notReadySince(e.livePod(report, true)).Add(time.Duration(e.ds.Spec.MinReadySeconds) * time.Second)
