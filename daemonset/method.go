@@ -133,12 +133,17 @@ func (c *cluster) planMethodCleanup(plan *Plan) {
 	}
 	for _, name := range slices.Sorted(maps.Keys(c.requests)) {
 		p := c.newPod(c.requests[name])
-		if p.state != Terminating && (p.updated || !c.rollout.Attempt.IsRequested(p.obj)) && !plan.writesPod(name) {
+		if p.state != Terminating && c.endsRequest(&p) && !plan.writesPod(name) {
 			patch := podPatch(p.obj, fields{rollout.RequestLabel: nil}, fields{rollout.RequestTimeAnnotation: nil}, nil)
 			plan.Requests = append(plan.Requests, GateRequest{Node: p.obj.Spec.NodeName, Pod: refTo(&p.obj.ObjectMeta), Patch: patch})
 		}
 	}
 	c.planPullCleanup(plan)
+}
+
+func (c *cluster) endsRequest(p *pod) bool {
+	n := c.index[p.obj.Spec.NodeName]
+	return p.updated || !c.rollout.Attempt.IsRequested(p.obj) || n != nil && c.totals.update.Yields(&n.outcome.update)
 }
 
 func (p Plan) writesPod(name string) bool {

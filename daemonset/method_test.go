@@ -63,6 +63,20 @@ func TestMethodGate(t *testing.T) {
 			r.label("a", nil)
 		}, "request b"},
 		{"a pause", func(r *rig) { r.open("a"); r.setPolicy("{gate: drained, paused: true}") }, "delete a"},
+		{"a pause with keepStable", func(r *rig) {
+			r.open("a")
+			r.setPolicy("{gate: drained, paused: true, keepStable: true}")
+			r.expect("delete a")
+			r.expect("create a")
+			require.Equal(r.t, "agent:2", r.pods["a"].Spec.Containers[0].Image)
+		}, ""},
+		{"another pod breaks", func(r *rig) {
+			r.open("a")
+			r.change("c", crashPod)
+			r.expect("withdraw a")
+			r.expect("")
+			r.label("a", nil)
+		}, "request c"},
 		{"an undo", func(r *rig) { r.release("agent:1") }, "withdraw a"},
 		{"a removed gate", func(r *rig) { r.setPolicy("paused: true") }, "withdraw a"},
 		{"an invalid policy", func(r *rig) { r.open("a"); r.setPolicy("gaet: drained") }, ""},

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 const (
@@ -32,11 +33,16 @@ func (a *Attempt) tokenPrefix() string {
 // IsRequested reports whether an outdated pod has a request that still applies. Another attempt, a removed gate and too many
 // failed nodes end it. The result is false for a nil Attempt.
 func (a *Attempt) IsRequested(pod *corev1.Pod) bool {
-	if a == nil || a.Rules.Method.Gate == "" || len(a.Record.Failed) > 0 {
-		return false
-	}
-	token, ok := pod.Labels[RequestLabel]
-	return ok && strings.HasPrefix(token, a.tokenPrefix())
+	return a != nil && a.hasToken(&pod.ObjectMeta, RequestLabel)
+}
+
+func (a *Attempt) hasToken(o *metav1.ObjectMeta, label string) bool {
+	return a.Rules.Method.Gate != "" && len(a.Record.Failed) == 0 && o.Labels[label] != "" && strings.HasPrefix(o.Labels[label], a.tokenPrefix())
+}
+
+// lacksPodBehindGate reports whether a prepared node waits for its new pod. Even in a pause, it must not get the stable template.
+func (s *nodeState) lacksPodBehindGate() bool {
+	return s.Missing && s.held && s.turn && s.attempt.hasToken(&s.Object.ObjectMeta, s.attempt.Rules.Method.Gate)
 }
 
 // readGate sets held and requested.
@@ -65,6 +71,10 @@ func (s *nodeState) restrictRequested(u *NodeUpdate) {
 
 // IsHeld reports whether the node has a request, or the label of the gate.
 func (u *NodeUpdate) IsHeld() bool { return u.has(isHeld) }
+
+// Yields reports whether the request of a prepared node must be withdrawn. The node waits for the budget, and the broken pods that
+// use it could wait for a request for ever. Callers call it after Select.
+func (t *Totals) Yields(u *NodeUpdate) bool { return t.yields && u.Limit == LimitRequested }
 
 // TakeGate reports whether a node can get a request now, and counts it. Even if all pods are broken, the budget limits the held
 // nodes, because a gate can drain them. Callers call it after Take.

@@ -14,9 +14,12 @@ func (t *Totals) Select(in *Input) int {
 	t.readPace(in)
 	t.selected, t.gates = 0, stricter(max(in.budget(), 1), t.pace.Budget)-t.nodes[isHeld]
 	s := t.newSelection(in)
+	t.yields = t.nodes[isBroken] > 0
 	for _, b := range t.buckets {
 		t.allow(b, LimitMissing, t.rankQuota(&s, b))
-		t.allow(b, LimitRequested, s.forReserved.group(b.group), &s.forReserved.all)
+		if t.allow(b, LimitRequested, s.forReserved.group(b.group), &s.forReserved.all) > 0 {
+			t.yields = false
+		}
 	}
 	for _, b := range t.buckets {
 		t.allowSteps(&s, b)

@@ -51,6 +51,8 @@ func (s *nodeState) restrict(u *NodeUpdate) {
 		s.restrictRequested(u)
 	case s.terms.Wait != "":
 		u.wait(s.terms.Wait)
+	case s.lacksPodBehindGate():
+		u.Limit = LimitNone
 	case s.needsRepair():
 		u.Limit = LimitRepair
 	case s.skipped != "" && !s.endsRepair():

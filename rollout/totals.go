@@ -23,8 +23,9 @@ type Totals struct {
 	evidence // only with an Attempt
 
 	// Select sets these fields.
-	selected   int // its result
-	gates      int // how many more nodes can be held
+	selected   int  // its result
+	gates      int  // how many more nodes can be held
+	yields     bool // see Yields
 	pace       Pace
 	keepReason Reason // why ineligible nodes keep their outdated pods; empty if they lose them
 }
