@@ -24,7 +24,7 @@ func TestPolicyRecipes(t *testing.T) {
 	for _, file := range files {
 		unused[file] = true
 	}
-	for _, recipe := range strings.Split(string(page)+string(updates), "```yaml\n")[1:] {
+	for _, recipe := range strings.Split(string(page)+"\n"+string(updates), "```yaml\n")[1:] {
 		policy, text, _ := strings.Cut(recipe, "```\n")
 		for _, command := range strings.Split(text, "    $ dsplan ")[1:] {
 			command, rest, _ := strings.Cut(command, "\n")
