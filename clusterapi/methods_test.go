@@ -21,7 +21,7 @@ import (
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
 
-// runWithinBudget judges by the containers that run, because a patched pod is ready while its container is stopped.
+// runWithinBudget counts the containers that run, because a patched pod is ready while its container is stopped.
 func (w *testCluster) runWithinBudget(d time.Duration) {
 	w.Helper()
 	for range d / (200 * time.Millisecond) {
