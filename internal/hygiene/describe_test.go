@@ -29,11 +29,14 @@ func TestDescribeShowsEveryField(t *testing.T) {
 		"Creates[].Stable", // only for another plan
 		"Deletes[].Pod.Namespace",
 		"Deletes[].Pod.UID",
+		"Requests[].Pod.Namespace", "Requests[].Pod.UID", "Requests[].Patch[]",
+		"Updates[].Pod.Namespace", "Updates[].Pod.UID", "Updates[].Patch[]",
 		"Failures[].Owner",
 		"Failures[].Create", // never set in a plan
 		"SurgeBlocked[]",    // the reports of these nodes contain the reason
 		"Nodes[].Pods[].Ref.Namespace",
 		"Nodes[].Pods[].Ref.UID",
+		"Nodes[].Method.Method.Gate", "Nodes[].Analysis", // as Rollout, which has the key and the phase
 		"Warnings[].Ref.Namespace",
 		"Warnings[].Ref.UID",
 	}, hidden)
