@@ -2,7 +2,7 @@
 //
 // [ClusterAPI] has three reads and ten writes, and makes no decisions. The packages clusterapi/clientgo and
 // clusterapi/controllerruntime implement it for real clusters, and clusterapi/fake for a simulated one. The
-// package clusterapi/contract tests other implementations.
+// package clusterapi/contract tests other implementations. Updates in place also need the optional [PodUpdater].
 //
 // A controller has three parts. An [EventMapper] finds the DaemonSets that an informer event affects. A [Runner]
 // is their work queue. A [Driver] syncs each of them in three steps: it observes the cluster, computes a plan
@@ -18,6 +18,7 @@
 //   - It chooses the names of new pods. If it repeats a create that took effect in spite of an error, the API
 //     server refuses the duplicate.
 //   - Deletes and patches contain the UID of the object, so they never change a recreated object.
+//   - While the outcome of a gate request or an update in place is unknown, no other node starts to update.
 //   - If the API server requests a delay, the Driver waits for a minute at most. A change of the DaemonSet ends the
 //     delay.
 //

@@ -17,7 +17,8 @@
 // contains the revisions, and report.go the reasons of nodes that wait.
 //
 // With a rollout policy, evaluate also advances the record, which record.go reads and writes. stable.go contains
-// the stable template, and rollout.go the account for users.
+// the stable template, and rollout.go the account for users. planOutdated in method.go plans what a chosen node needs
+// next: a pull (pull.go), a request to the gate, then a patch (inplace.go) or the delete.
 //
 // # Differences from Kubernetes
 //

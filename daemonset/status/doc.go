@@ -20,10 +20,12 @@
 // problem. After [Options.Deadline], which is ten minutes by default as for Deployments, the problem is overdue. The
 // deadline starts at the latest of these events:
 //
-//   - The pod is created, or stops being ready.
+//   - The pod is created or patched, or stops being ready.
 //   - The grace period of a terminating pod ends.
 //   - The first pod of a series fails on the node. The backoff, events or the pressure of the node show how long it lasts.
 //   - The API server first refuses a pod, after the last one that it accepted.
+//
+// Pulls and gates have the same deadline. A failed pull or verdict is overdue at once.
 //
 // Restarts do not renew the deadline. The start of a crash loop is estimated from their number. An overdue loop ends when the
 // container has run for ten minutes. If it is ready, twice its last run plus two minutes is enough.
@@ -31,6 +33,6 @@
 // A DaemonSet is stalled if it is not complete and no change is possible without help: all its problems are overdue, and
 // the plan changes only nodes with such problems. If the update continues on other nodes, the DaemonSet is progressing.
 //
-// With a rollout policy, the account of the rollout takes precedence. An update that waits for an approval, the end of a pause
-// or a lower partition is waiting, and not stalled.
+// With a rollout policy, the account of the rollout takes precedence. An update that waits for an approval, a verdict, the end
+// of a pause or a lower partition is waiting, and not stalled.
 package status
