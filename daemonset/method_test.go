@@ -77,6 +77,14 @@ func TestMethodGate(t *testing.T) {
 			r.expect("")
 			r.label("a", nil)
 		}, "request c"},
+		{"only the stable template selects the node", func(r *rig) {
+			r.setPolicy("{gate: drained, keepStable: true}")
+			r.label("d", map[string]string{"pool": "x"})
+			r.edit(func(ds *appsv1.DaemonSet) { ds.Spec.Template.Spec.NodeSelector = map[string]string{"pool": "x"} })
+			r.expect("request a")
+			r.open("a")
+			r.expect("delete a")
+		}, ""},
 		{"an undo", func(r *rig) { r.release("agent:1") }, "withdraw a"},
 		{"a removed gate", func(r *rig) { r.setPolicy("paused: true") }, "withdraw a"},
 		{"an invalid policy", func(r *rig) { r.open("a"); r.setPolicy("gaet: drained") }, ""},

@@ -42,7 +42,7 @@ func (a *Attempt) hasToken(o *metav1.ObjectMeta, label string) bool {
 
 // lacksPodBehindGate reports whether a prepared node waits for its new pod. Even in a pause, it must not get the stable template.
 func (s *nodeState) lacksPodBehindGate() bool {
-	return s.Missing && s.held && s.turn && s.attempt.hasToken(&s.Object.ObjectMeta, s.attempt.Rules.Method.Gate)
+	return s.Missing && s.Role != OnlyStable && s.held && s.turn && s.attempt.hasToken(&s.Object.ObjectMeta, s.attempt.Rules.Method.Gate)
 }
 
 // readGate sets held and requested.
