@@ -141,6 +141,7 @@ linters:
             - "!**/clusterapi/controllerruntime/**"
             - "!**/examples/controller/**"
             - "!**/examples/e2e/**"
+            - "!**/examples/drain/**"
             - "!**/examples/operator/**"
             - "!**/examples/upstream/**"
           deny:

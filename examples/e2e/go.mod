@@ -7,6 +7,7 @@ require (
 	github.com/daemonplan/daemonplan/clusterapi/clientgo v0.0.0-20261225025020-acdf829a9d18
 	github.com/daemonplan/daemonplan/clusterapi/controllerruntime v0.0.0-20261225025020-acdf829a9d18
 	github.com/daemonplan/daemonplan/examples/controller v0.0.0-20261225025020-acdf829a9d18
+	github.com/daemonplan/daemonplan/examples/drain v0.0.0-20261225025020-acdf829a9d18
 	github.com/daemonplan/daemonplan/examples/operator v0.0.0-20261225025020-acdf829a9d18
 	github.com/daemonplan/daemonplan/examples/steer v0.0.0-20261225025020-acdf829a9d18
 	github.com/go-logr/logr v1.4.3
@@ -228,6 +229,7 @@ replace (
 	github.com/daemonplan/daemonplan/clusterapi/clientgo => ../../clusterapi/clientgo
 	github.com/daemonplan/daemonplan/clusterapi/controllerruntime => ../../clusterapi/controllerruntime
 	github.com/daemonplan/daemonplan/examples/controller => ../controller
+	github.com/daemonplan/daemonplan/examples/drain => ../drain
 	github.com/daemonplan/daemonplan/examples/operator => ../operator
 	github.com/daemonplan/daemonplan/examples/steer => ../steer
 )

@@ -135,6 +135,7 @@ func (p *Plane) startControllerManager() error {
 		"taint-eviction-controller",        // deletes pods that do not tolerate NoExecute
 		"pod-garbage-collector-controller", // deletes pods of deleted nodes
 		"garbage-collector-controller",     // deletes the pods of deleted DaemonSets
+		"disruption-controller",
 		"namespace-controller",
 		"resourcequota-controller",
 		"serviceaccount-controller", // creates the accounts that pods need
