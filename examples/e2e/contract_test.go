@@ -80,6 +80,7 @@ func (s *contractServer) harness(t *testing.T, stores func() map[string]cache.St
 		StallServer:        s.stall,
 		OtherPodsNamespace: s.createNamespace(t),
 		Policies:           true,
+		InPlace:            true,
 		Unsupported:        []contract.Capability{contract.PauseCache},
 	}
 	if stores != nil {

@@ -90,7 +90,7 @@ func (r *methodRunner) badTag(t *testing.T) {
 // downtime has a long pull, because a busy machine needs seconds to replace a pod.
 func (r *methodRunner) downtime(t *testing.T) {
 	with, fast := r.start(t, 1, "prePull: true")
-	without, slow := r.start(t, 1, "bakeTime: 1s")
+	without, slow := r.start(t, 1, "canary: {nodes: 1}")
 	with.change(image("v2-90s"))
 	without.change(image("v2-90s"))
 	for _, node := range slices.Concat(fast, slow) {

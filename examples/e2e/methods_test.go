@@ -123,7 +123,7 @@ func startRuntimeAdapter(t *testing.T, plane *controlplane.Plane, class string) 
 	})
 	require.NoError(t, err)
 	driver := clusterapi.Config{Select: func(ds *appsv1.DaemonSet) bool { return ds.Annotations[command.ClassAnnotation] == class }}
-	driver.Options.Policy = policy.FromAnnotation(policy.Annotation)
+	driver.Options.Policy, driver.Conditions = policy.FromAnnotation(policy.Annotation), true
 	_, err = controllerruntime.SetupWithManager(mgr, controllerruntime.Options{Driver: driver})
 	require.NoError(t, err)
 	ended := make(chan error, 1)
