@@ -18,7 +18,8 @@ func main() {
 	if len(os.Args) != 4 || len(validation.IsQualifiedName(os.Args[3])) > 0 {
 		log.Fatal("usage: drain NAMESPACE DAEMONSET GATE, where GATE is a label key such as example.com/drained")
 	}
-	config, err := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(clientcmd.NewDefaultClientConfigLoadingRules(), nil).ClientConfig()
+	rules := clientcmd.NewDefaultClientConfigLoadingRules()
+	config, err := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, &clientcmd.ConfigOverrides{}).ClientConfig()
 	if err != nil {
 		log.Fatal(err)
 	}
