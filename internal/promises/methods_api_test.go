@@ -15,7 +15,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset"
 )
 
-// methodAPI connects the Driver to a world, and shows its writes to the judge.
+// methodAPI connects the Driver to a world, and shows its writes to the methodChecker.
 type methodAPI struct {
 	api
 	w *world
@@ -78,7 +78,7 @@ func (a methodAPI) DeletePod(_ context.Context, ref daemonset.Ref) error {
 	}
 	if !p.isPull() && p.deleted == 0 {
 		a.saw("a replaced unfinished patch", p.object.Generation > 1 && a.w.containers[p.process].image != p.image())
-		a.w.judgeStop(p)
+		a.w.checkStop(p)
 	}
 	a.w.evict(p)
 	return nil
@@ -106,7 +106,7 @@ func (a methodAPI) PatchPod(_ context.Context, ref daemonset.Ref, patch []byte) 
 		return nil, err
 	}
 	if o.Labels[requestLabel] != "" {
-		a.w.judgeRequest(p)
+		a.w.checkRequest(p)
 	}
 	a.saw("a withdrawn request", p.request() != "" && o.Labels[requestLabel] == "")
 	return a.w.change(p, func(p *pod) { p.object = o }), nil
@@ -120,7 +120,7 @@ func (a methodAPI) UpdatePod(_ context.Context, ref daemonset.Ref, patch []byte)
 	if a.saw("an invalid patch", a.chance(5)) {
 		return nil, apierrors.NewInvalid(schema.GroupKind{Kind: "Pod"}, ref.Name, nil)
 	}
-	a.w.judgePatch(p, o)
+	a.w.checkPatch(p, o)
 	o.Generation++
 	return a.w.change(p, func(p *pod) { p.object = o }), nil
 }

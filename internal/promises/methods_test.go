@@ -35,7 +35,7 @@ func TestMethods(t *testing.T) {
 // world is a cluster with images, containers, a gate program and an analysis. Its pods are changed as objects, and not rendered.
 type world struct {
 	*program
-	judge
+	methodChecker
 	hosts      map[string]*host
 	containers map[*process]*container
 	flaky      string // the only node that can go down; can be empty
@@ -69,7 +69,7 @@ func newWorld(seed int, r *report) *world {
 	c := &cluster{dice: d, setup: s, report: r, now: longAgo, byHash: map[string]*template{}}
 	u := &user{cluster: c, policies: map[string]*rules{}}
 	w := &world{program: &program{cluster: c, user: u, checker: &checker{}}, hosts: map[string]*host{}, containers: map[*process]*container{}}
-	w.judge = judge{finished: map[*template]bool{}, proven: map[*template][]string{}}
+	w.methodChecker = methodChecker{finished: map[*template]bool{}, proven: map[*template][]string{}}
 	first := rules{
 		maxUnavailable: pick[amount](d, "99", "99", "99", "1"), maxFailed: pick(d, 0, 0, 1, 2), deadline: 5 * minute,
 		rollback: d.chance(50), skipDown: d.chance(50), keepStable: !s.steers && d.chance(40), perZone: pick(d, 0, 0, 0, 1),
@@ -113,7 +113,7 @@ func runMethods(ctx context.Context, seed int, r *report) {
 		if done++; tick < calm+2*minute || w.user.phase() != "Complete" {
 			done = 0
 		} else if done > 2 {
-			w.judgeEnd()
+			w.checkEnd()
 			return
 		}
 	}

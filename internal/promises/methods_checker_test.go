@@ -2,8 +2,8 @@ package promises_test
 
 import corev1 "k8s.io/api/core/v1"
 
-// judge holds the program to what really runs. The cache excuses only what others did and the program cannot know yet.
-type judge struct {
+// methodChecker holds the program to what really runs. The cache excuses only what others did and the program cannot know yet.
+type methodChecker struct {
 	number   int64                  // of the revision
 	victims  []string               // nodes that lost a working pod in this attempt
 	finished map[*template]bool     // the way back to these needs no steps
@@ -49,8 +49,8 @@ func (w *world) usesBudget(n *node) bool {
 	return w.hosts[n.name].taken || seen == nil || !seen.ready
 }
 
-// judgeStop judges a delete or a patch of a daemon pod.
-func (w *world) judgeStop(p *pod) {
+// checkStop checks a delete or a patch of a daemon pod.
+func (w *world) checkStop(p *pod) {
 	r, t, h := w.cache.spec.rules, w.cache.spec.template, w.hosts[p.node]
 	w.logf("  stop %s", p.node)
 	w.check(p.template != t, "an updated pod is stopped")
@@ -67,12 +67,12 @@ func (w *world) judgeStop(p *pod) {
 			w.check(down <= w.limit(), "the budget is exceeded")
 		}
 		w.victims = with(w.victims, p.node)
-		w.judgeSteps(r, t)
+		w.checkSteps(r, t)
 	}
 	h.taken = true
 }
 
-func (w *world) judgeSteps(r *rules, t *template) {
+func (w *world) checkSteps(r *rules, t *template) {
 	fewest := count(w.nodes, func(n *node) bool { return n.name != w.flaky })
 	for i, step := range r.steps {
 		if !w.finished[t] && len(w.proven[t]) < step.of(fewest) {
@@ -83,7 +83,7 @@ func (w *world) judgeSteps(r *rules, t *template) {
 	}
 }
 
-func (w *world) judgePatch(p *pod, patched *corev1.Pod) {
+func (w *world) checkPatch(p *pod, patched *corev1.Pod) {
 	w.saw("a patch", true)
 	w.saw("a patch by steering", w.steers)
 	w.saw("a patch behind a gate", p.request() != "")
@@ -91,10 +91,10 @@ func (w *world) judgePatch(p *pod, patched *corev1.Pod) {
 	t, c := w.byHash[patched.Labels[hashLabel]], patched.Spec.Containers[0]
 	w.check(w.cache.spec.rules.inPlace, "a pod is patched without inPlace")
 	w.check(t == w.cache.spec.template && c.Image == t.image() && c.WorkingDir == t.folder, "a patched pod differs from its revision")
-	w.judgeStop(p)
+	w.checkStop(p)
 }
 
-func (w *world) judgeRequest(p *pod) {
+func (w *world) checkRequest(p *pod) {
 	w.logf("  request %s", p.node)
 	isHeld := func(n *node) bool {
 		return n.gate != "" && w.cache.node(n.name).gate != "" || count(w.podsOn(n.name), func(p *pod) bool { return p.request() != "" }) > 0
@@ -107,7 +107,7 @@ func (w *world) judgeRequest(p *pod) {
 	}
 }
 
-func (w *world) judgeEnd() {
+func (w *world) checkEnd() {
 	for _, n := range w.nodes {
 		p := w.daemonOn(n.name)
 		w.check(w.serves(p) && p.template == w.spec.template, "Complete, but a node does not run the template")
