@@ -107,6 +107,7 @@ func (a *applier) sendPatch(ctx context.Context, m methodWrite) Write {
 	case apierrors.IsConflict(err), apierrors.IsNotFound(err):
 		w.Outcome = Skipped
 	case w.Verb == UpdatePod && (apierrors.IsInvalid(err) || errors.Is(err, errNoUpdater)):
+		// Package status knows by the first two words that this is no stall.
 		note := truncate("Replacing pod " + w.Ref.Name + " on node " + w.Node + ", because it cannot be patched: " + err.Error())
 		a.cfg.API.RecordEvent(ctx, a.plan.DaemonSetRef, daemonset.Event{Type: corev1.EventTypeWarning, Reason: "FailedPatch", Note: note})
 		return a.deletePod(ctx, daemonset.PodDelete{Node: w.Node, Pod: w.Ref})

@@ -87,7 +87,7 @@ func TestHiddenPatchHoldsBudget(t *testing.T) {
 	w.client.SetLag(fake.Lag{Hold: true}, fake.PodKind)
 	w.deliver()
 	other := slices.DeleteFunc(w.pods(), func(p *corev1.Pod) bool { return p.Generation > 1 || !isAvailable(p) })[0]
-	_, err := w.driver.SyncWith(t.Context(), agent, func(o *clusterapi.Observation) (daemonset.Plan, error) {
+	result, err := w.driver.SyncWith(t.Context(), agent, func(o *clusterapi.Observation) (daemonset.Plan, error) {
 		plan, err := w.driver.Plan(o)
 		ref := daemonset.Ref{Namespace: other.Namespace, Name: other.Name, UID: other.UID}
 		plan.Updates, plan.Deletes = nil, []daemonset.PodDelete{{Node: nodeOf(other), Pod: ref, Reason: plan.Updates[0].Reason}}
@@ -96,6 +96,9 @@ func TestHiddenPatchHoldsBudget(t *testing.T) {
 	})
 	require.NoError(t, err)
 	require.Nil(t, other, "the sync was postponed")
+	require.True(t, slices.ContainsFunc(result.Writes, func(w clusterapi.Write) bool {
+		return w.Verb == clusterapi.DeletePod && w.Outcome == clusterapi.Skipped
+	}))
 	w.runWithinBudget(10 * time.Second)
 	w.client.SetLag(fake.Lag{}, fake.PodKind)
 	w.runWithinBudget(time.Minute)
@@ -180,4 +183,19 @@ func TestIncompleteMethodsAreRefused(t *testing.T) {
 		_, err := w.driver.SyncWith(t.Context(), agent, func(*clusterapi.Observation) (daemonset.Plan, error) { return plan, nil })
 		require.ErrorContains(t, err, want)
 	}
+}
+
+func TestRefusedRecordSkipsRequest(t *testing.T) {
+	w := newRecordCluster(t, "gate: example.com/g")
+	w.setAnnotation(policy.PausedAnnotation, "true")
+	w.update("v2")
+	w.run(time.Minute)
+	w.update("v3")
+	w.run(time.Minute)
+	w.client.Inject(fake.Fault{Call: fake.UpdateRevision, Times: -1, Err: errWebhook})
+	w.update("v2") // the next plan renumbers this revision
+	w.setAnnotation(policy.PausedAnnotation, "false")
+	w.run(time.Second)
+	require.Positive(t, w.count(clusterapi.SetRequest, clusterapi.Skipped))
+	require.Zero(t, w.count(clusterapi.SetRequest, clusterapi.Done))
 }

@@ -34,7 +34,12 @@ func (a *applier) continueWithoutUpdate(ctx context.Context, w Write) {
 		note := fmt.Sprintf("No node starts to update, because the rollout record cannot be written to revision %s: %v", w.Ref.Name, w.Err)
 		a.cfg.API.RecordEvent(ctx, a.plan.DaemonSetRef, daemonset.Event{Type: corev1.EventTypeWarning, Reason: FailedRecord, Note: truncate(note)})
 	}
-	reduced := a.plan.WithoutUpdate()
+	a.reduce(a.plan.WithoutUpdate())
+	a.stop, a.unrecorded = nil, true
+}
+
+// reduce replaces the plan with a part of it, and reports the other writes as skipped.
+func (a *applier) reduce(reduced daemonset.Plan) {
 	kept := map[Write]bool{}
 	for _, w := range writesAfterHistory(&reduced) {
 		kept[w] = true
@@ -44,17 +49,20 @@ func (a *applier) continueWithoutUpdate(ctx context.Context, w Write) {
 			a.skip(w, errEarlierWrite)
 		}
 	}
-	a.plan, a.stop, a.unrecorded = reduced, nil, true
+	a.plan = reduced
 }
 
-// writesAfterHistory returns the creates, the deletes and the rollback of a plan.
+// writesAfterHistory returns the writes of pods and the rollback of a plan.
 func writesAfterHistory(plan *daemonset.Plan) []Write {
 	var writes []Write
 	for _, c := range plan.Creates {
 		writes = append(writes, Write{Verb: CreatePod, Node: c.Node})
 	}
+	for _, m := range methodWrites(*plan) {
+		writes = append(writes, m.Write)
+	}
 	for _, d := range plan.Deletes {
-		writes = append(writes, Write{Verb: DeletePod, Node: d.Node, Ref: d.Pod})
+		writes = append(writes, deleteWrite(d))
 	}
 	if plan.Rollback != nil {
 		writes = append(writes, Write{Verb: RollBack, Ref: plan.DaemonSetRef})

@@ -74,11 +74,11 @@ func (a *applier) holdUpdate() {
 	if len(a.doubted) == 0 {
 		return
 	}
-	all := a.plan
-	a.plan = all.WithoutUpdate()
-	a.plan.Rollback = all.Rollback
-	a.plan.Requests = slices.DeleteFunc(slices.Clone(all.Requests), func(r daemonset.GateRequest) bool { return r.Token != "" && !a.doubted[r.Pod] })
-	a.plan.Updates = slices.DeleteFunc(slices.Clone(all.Updates), func(u daemonset.PodUpdate) bool { return !a.doubted[u.Pod] })
+	all, held := a.plan, a.plan.WithoutUpdate()
+	held.Rollback = all.Rollback
+	held.Requests = slices.DeleteFunc(slices.Clone(all.Requests), func(r daemonset.GateRequest) bool { return r.Token != "" && !a.doubted[r.Pod] })
+	held.Updates = slices.DeleteFunc(slices.Clone(all.Updates), func(u daemonset.PodUpdate) bool { return !a.doubted[u.Pod] })
+	a.reduce(held)
 	a.result.requeueWithin(maxRetryAfter)
 }
 
@@ -99,6 +99,7 @@ func (s *state) reportRefusal(plan *daemonset.Plan) {
 	for _, m := range methodWrites(*plan) {
 		if refusal := s.setbacks[m.Write].refusal; refusal != "" && plan.Rollout != nil && !plan.Rollout.Stalled {
 			stalled := *plan.Rollout
+			// Package status reads the words "refuses to" and the verb.
 			stalled.Stalled, stalled.Message = true, "The old pod stays, because the API server refuses to "+refusal
 			plan.Rollout = &stalled
 		}

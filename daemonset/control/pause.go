@@ -22,6 +22,9 @@ func Pause(s daemonset.Snapshot) (Change, error) {
 	if !specOf(c.basis).KeepStable {
 		c.Message += " New nodes and replaced pods still get the current template."
 	}
+	if specOf(c.basis).Gate != "" {
+		c.Message += " Nodes with a request to the gate still update."
+	}
 	c.annotate(policy.PausedAnnotation, "true")
 	return c, nil
 }

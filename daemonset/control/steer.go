@@ -95,14 +95,21 @@ func HandBack(s daemonset.Snapshot) (Change, error) {
 	} else if n := outdatedNodes(&plan); n > 0 {
 		c.warn(fmt.Sprintf("This releases the update to revision %s on %s, without stages, approval or pause.", plan.Revision.Hash, plain.Count(n, "node")))
 	}
-	c.warnAboutMethod(s, &plan)
+	c.warnAboutMethod(&plan)
+	c.warnAboutPatches(s)
 	return c, nil
 }
 
-func (c *Change) warnAboutMethod(s daemonset.Snapshot, plan *daemonset.Plan) {
+func (c *Change) warnAboutMethod(plan *daemonset.Plan) {
 	if r := plan.Rollout; r != nil && r.Held > 0 {
 		c.warn(fmt.Sprintf("The gate %s holds %s. The update no longer waits for it. Check that its program releases them.", r.Method.Gate, plain.Count(r.Held, "node")))
 	}
+	if r := plan.Rollout; r != nil && r.FailedPulls > 0 {
+		c.warn("A pull of the new images fails. Without pre-pull, working pods are deleted anyway. To keep them, abort before a hand-back.")
+	}
+}
+
+func (c *Change) warnAboutPatches(s daemonset.Snapshot) {
 	unfinished := 0
 	for _, pod := range s.Objects.Pods {
 		if pod == nil || !metav1.IsControlledBy(pod, c.basis) {

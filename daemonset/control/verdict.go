@@ -14,7 +14,8 @@ import (
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
-// PodPatch is a JSON merge patch for a pod, with its UID and resource version as preconditions.
+// PodPatch is a JSON merge patch for a pod, with its UID as a precondition. Passing also needs an unchanged resource version.
+// Failing does not, because the status of a crashing pod changes often.
 type PodPatch struct {
 	Name  string
 	Patch []byte
@@ -50,7 +51,11 @@ func Verdict(s daemonset.Snapshot, passed bool, expected string) (Change, error)
 	}
 	c := newChange(ds, fmt.Sprintf("Attempt %s has %s on %s.", attempt, word, plain.Count(len(pods), "pod")))
 	for _, pod := range pods {
-		patch, _ := json.Marshal(object{"metadata": object{"uid": pod.UID, "resourceVersion": pod.ResourceVersion, "labels": labels}}) // only strings
+		metadata := object{"uid": pod.UID, "labels": labels}
+		if passed {
+			metadata["resourceVersion"] = pod.ResourceVersion
+		}
+		patch, _ := json.Marshal(object{"metadata": metadata}) // only strings
 		c.Pods = append(c.Pods, PodPatch{Name: pod.Name, Patch: patch})
 	}
 	return c, nil

@@ -10,6 +10,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/control"
 	"github.com/daemonplan/daemonplan/daemonset/plantest"
+	"github.com/daemonplan/daemonplan/daemonset/steer"
 	"github.com/daemonplan/daemonplan/rollout"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
@@ -47,7 +48,8 @@ func TestVerdict(t *testing.T) {
 			require.NoError(t, err)
 			require.Len(t, c.Pods, 1)
 			label := map[bool]string{true: rollout.PassedLabel, false: rollout.FailedLabel}
-			assert.JSONEq(t, `{"metadata":{"uid":"pod-agent-a","resourceVersion":"5","labels":{"`+label[!tt.passed]+`":null,"`+
+			version := map[bool]string{true: `"resourceVersion":"5",`}[tt.passed]
+			assert.JSONEq(t, `{"metadata":{"uid":"pod-agent-a",`+version+`"labels":{"`+label[!tt.passed]+`":null,"`+
 				label[tt.passed]+`":"`+s.Objects.Pods[0].Labels[appsv1.ControllerRevisionHashLabelKey]+`"}}}`, string(c.Pods[0].Patch))
 		})
 	}
@@ -62,4 +64,23 @@ func TestHandBackWarnsAboutMethods(t *testing.T) {
 	require.Len(t, c.Warnings, 3)
 	assert.Contains(t, c.Warnings[1], "holds 1 node")
 	assert.Contains(t, c.Warnings[2], "1 pod is unfinished")
+}
+
+func TestHandBackWarnsAboutFailedPull(t *testing.T) {
+	s := canary(annotate(policy.Annotation, "prePull: true"))
+	plan, err := steer.Preview(s, daemonset.Options{})
+	require.NoError(t, err)
+	pull := plan.Pulls[0].Pod
+	pull.Status.Phase, pull.CreationTimestamp.Time = "Failed", s.Now
+	s.Objects.Pods = append(s.Objects.Pods, pull)
+	c, err := control.HandBack(s)
+	require.NoError(t, err)
+	require.Len(t, c.Warnings, 2)
+	assert.Contains(t, c.Warnings[1], "working pods are deleted")
+}
+
+func TestPauseNamesTheGate(t *testing.T) {
+	c, err := control.Pause(canary(annotate(policy.Annotation, "gate: example.com/drained")))
+	require.NoError(t, err)
+	assert.Contains(t, c.Message, "request to the gate still update")
 }

@@ -22,6 +22,9 @@ func Snapshots(before, after daemonset.Snapshot, o daemonset.Options) (Report, e
 	if c.before, err = newSide(before, o); err != nil {
 		return Report{}, err
 	}
+	if !o.Steer && c.before.steered && !steer.IsRequested(after.Objects.DaemonSet) {
+		o.Policy = nil // kube-controller-manager takes over, and ignores a policy that stays
+	}
 	if c.after, err = newSide(after, o); err != nil {
 		return Report{}, err
 	}

@@ -91,3 +91,14 @@ func TestSteeredPodsAreReplaced(t *testing.T) {
 	assert.Equal(t, []diff.Count{{Effect: diff.Replaced, Nodes: 2, Now: 1}}, r.Counts())
 	assert.Contains(t, diff.Describe(r, 5), "strategy: OnDelete, 2 nodes, maxUnavailable 1, steered\n")
 }
+
+func TestPolicyEndsWithSteering(t *testing.T) {
+	ds := plantest.DaemonSet("demo/agent", plantest.OnDelete())
+	ds.Annotations = map[string]string{policy.Annotation: "prePull: true"}
+	before := plantest.Snapshot(ds, plantest.Node("a"), plantest.Pod(ds, "a"))
+	after := changed(t, gen.Case{Snapshot: before}, plantest.Image("agent:9"))
+	after.Objects.DaemonSet.Spec.UpdateStrategy = plantest.DaemonSet("demo/agent").Spec.UpdateStrategy
+	r, err := diff.Snapshots(before, after, daemonset.Options{Policy: policy.FromAnnotation(policy.Annotation)})
+	require.NoError(t, err)
+	assert.Equal(t, []diff.Count{{Effect: diff.Replaced, Nodes: 1, Now: 1}}, r.Counts())
+}

@@ -13,10 +13,12 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/daemonplan/daemonplan/clusterapi"
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/explain"
 	"github.com/daemonplan/daemonplan/daemonset/plantest"
 	"github.com/daemonplan/daemonplan/daemonset/status"
+	"github.com/daemonplan/daemonplan/daemonset/steer"
 	"github.com/daemonplan/daemonplan/daemonset/summary"
 	"github.com/daemonplan/daemonplan/rollout"
 	"github.com/daemonplan/daemonplan/rollout/policy"
@@ -112,8 +114,13 @@ func patched(age int) edit {
 	}
 }
 
-func stalled(o *daemonset.Objects, _ daemonset.Plan) {
-	o.DaemonSet.Status.Conditions = []appsv1.DaemonSetCondition{{Type: daemonset.Stalled, Status: corev1.ConditionTrue, Message: `cannot patch resource "pods"`}}
+func stalled(write clusterapi.Verb, cause string) edit {
+	message := fmt.Sprintf("The old pod stays, because the API server refuses to %s p: %s", write, cause)
+	return func(o *daemonset.Objects, _ daemonset.Plan) {
+		o.DaemonSet.Status.Conditions = []appsv1.DaemonSetCondition{
+			{Type: daemonset.Stalled, Status: corev1.ConditionTrue, Message: message, LastTransitionTime: minutesAgo(11)},
+		}
+	}
 }
 
 // failLast stores the record of a running update, and then lets a pod fail when all are updated.
@@ -142,7 +149,8 @@ func methodCases() []methodCase {
 		{"a quota", pull, 0, nil, refused(11, "FailedPull", "exceeded quota"), status.Stalled, "CreateRefused (ResourceQuota)"},
 		{"a forbidden pull", pull, 0, nil, refused(0, "FailedPull", `cannot create resource "pods"`), status.Stalled, "CreateRefused (Forbidden)"},
 		{"a forbidden request", gate, 0, nil, refused(0, "FailedPatch", `cannot patch resource "pods"`), status.Stalled, "PatchRefused (Forbidden)"},
-		{"no events", gate, 0, nil, stalled, status.Stalled, "PatchRefused (Forbidden)"},
+		{"no events", gate, 0, nil, stalled(clusterapi.SetRequest, `cannot patch resource "pods"`), status.Stalled, "PatchRefused (Forbidden)"},
+		{"a quota without events", pull, 0, nil, stalled(clusterapi.CreatePull, "exceeded quota"), status.Stalled, "CreateRefused (ResourceQuota)"},
 		{"a failed last pod", steps, 1, nil, failLast, status.Stalled, "AnalysisFailed on node a"},
 		{"a new request", gate, 0, nil, requested(1), status.Waiting, "GateClosed: 1 node"},
 		{"a silent gate", gate, 0, nil, requested(11), status.Stalled, "GateClosed on node a"},
@@ -187,6 +195,28 @@ func TestMethodsAreShown(t *testing.T) {
 		}
 	}
 	plantest.GoldenText(t, "testdata/methods/shown.txt", all.String())
+}
+
+func TestSteeringShowsTheSameMethods(t *testing.T) {
+	var all strings.Builder
+	for _, tt := range methodCases() {
+		s, p := tt.build(t)
+		s.Objects.DaemonSet.Spec.UpdateStrategy.Type = appsv1.OnDeleteDaemonSetStrategyType
+		steered, err := steer.Preview(s, daemonset.Options{})
+		require.NoError(t, err)
+		if steered.Reason == daemonset.UnknownTemplateFields {
+			continue
+		}
+		assert.Equal(t, explain.Describe(explain.Nodes(s, p)[0]), explain.Describe(explain.Nodes(s, steered)[0]), tt.name)
+		assert.Equal(t, tt.phase, status.FromPlan(s, steered, status.Options{}).Phase, tt.name)
+		all.WriteString(summary.Plan(steered, summary.Options{}))
+	}
+	for _, line := range []string{
+		"patch +Outdated +1 pod +a", "pull +the new images +1 node +a", "delete +PullEnded +1 pull pod +a", "0 to delete, 1 to patch",
+		"send +a request to the gate +1 node +a", "method +pull, patch +2 nodes", "wait +AnalysisFailed +1 node +a",
+	} {
+		assert.Regexp(t, line, all.String())
+	}
 }
 
 // pullName matches the part of a name that depends on the version of k8s.io/api.

@@ -3,6 +3,7 @@ package simulate
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"strings"
 
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
@@ -62,6 +63,19 @@ func summary(r Result, detail, more string) string {
 	return b.String()
 }
 
+// revisionCommand matches advice to approve, pass or undo a revision. After a simulation, it would change the real cluster.
+var revisionCommand = regexp.MustCompile(`\. [^.]*run: kubectl (annotate --overwrite|label|rollout undo) .*`)
+
+// nextStep keeps such advice only if the simulation has created, patched and deleted nothing.
+func nextStep(r Result) string {
+	for _, w := range r.Writes {
+		if w.Verb != "update" {
+			return revisionCommand.ReplaceAllString(r.Rollout.Message, ".")
+		}
+	}
+	return r.Rollout.Message
+}
+
 // Conclusion returns the lines that [Summary] and [Describe] leave out: the nodes that broke, joined or were removed, and the
 // account of the rollout. It is for people, and its words can change.
 func Conclusion(r Result) string {
@@ -84,7 +98,7 @@ func Conclusion(r Result) string {
 	if r.Rollout != nil {
 		line("phase", string(r.Rollout.Phase))
 		if r.Outcome != RolledBack { // the message would ask for the undo that has just happened
-			line("next", r.Rollout.Message)
+			line("next", nextStep(r))
 		}
 	}
 	return b.String()

@@ -156,3 +156,18 @@ func TestMethodsDiff(t *testing.T) {
 	after.Objects.DaemonSet.Spec.Template.Spec.Containers[0].Args = []string{"-v"}
 	check(`(?s)pods are replaced on 6 nodes.*method: pull, replace \(NotOnlyImages\)`, 6)
 }
+
+func TestConclusionHasNoCommandForTheRevision(t *testing.T) {
+	for text, want := range map[string]string{
+		"{steps: [1], approval: manual}":   "are available.\n",
+		"{steps: [1], analysis: external}": "wait for a verdict.\n",
+		"prePull: true":                    "show the cause.\n",
+	} {
+		o := methodOptions(text)
+		o.Model.Verdict = 0
+		if text == "prePull: true" {
+			o.Model.PullFailureRate = 1
+		}
+		assert.Contains(t, simulate.Conclusion(runAudited(t, sixNodes(), o)), want)
+	}
+}

@@ -31,8 +31,9 @@ func (e *evaluation) readMethod() {
 		m.refusals[node], m.refused = p, m.refused || p.Cause != ""
 	}
 	pulled, asked := e.lastMethodWrites()
-	create := cmp.Or(e.refusal(CreateRefused, "FailedPull", string(Pulling), pulled), e.storedRefusal(CreateRefused, "create"))
-	patch := cmp.Or(e.refusal(PatchRefused, "FailedPatch", "SuccessfulPatch", asked), e.storedRefusal(PatchRefused, "patch"))
+	create := cmp.Or(e.refusal(CreateRefused, "FailedPull", string(Pulling), pulled), e.storedRefusal(CreateRefused, "create pull pod"))
+	patch := cmp.Or(e.refusal(PatchRefused, "FailedPatch", "SuccessfulPatch", asked),
+		e.storedRefusal(PatchRefused, "patch pod"), e.storedRefusal(PatchRefused, "change the request"))
 	for _, pull := range e.plan.Pulls {
 		add(pull.Node, create)
 	}
@@ -63,10 +64,10 @@ func requestTime(pod *corev1.Pod) time.Time {
 	return at
 }
 
-// storedRefusal finds a missing permission without events.
+// storedRefusal finds a refusal without events. The verb is that of package clusterapi.
 func (e *evaluation) storedRefusal(cause Cause, verb string) (p Problem) {
 	for _, c := range e.ds.Status.Conditions {
-		if c.Type == daemonset.Stalled && c.Status == corev1.ConditionTrue && strings.Contains(c.Message, "cannot "+verb+` resource "pods"`) {
+		if c.Type == daemonset.Stalled && c.Status == corev1.ConditionTrue && strings.Contains(c.Message, "refuses to "+verb) {
 			p = Problem{Cause: cause, Text: oneLine(c.Message), Since: c.LastTransitionTime.Time, Evidence: "condition Stalled of the DaemonSet"}
 			p.Reason, p.Next = refuser(c.Message)
 		}

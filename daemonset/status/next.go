@@ -81,9 +81,9 @@ func causeAdvice(cause Cause) string {
 		NodeNotFound:     "Garbage collection deletes the pod. If it stays, check its finalizers.",
 		NotCreated:       "Check that the controller runs, and look for FailedCreate: $events",
 		Pulling:          "The old pod stays. Check the registry and the network of the node. See the events: $pod",
-		PullFailed:       "The old pod stays, and the pull is repeated. Correct why the kubelet rejects it. See the node: $node",
-		GateClosed:       "Check the program behind the gate. It must prepare the node, and set the label to the token. See the node: $node",
-		GateHeld:         "Check the program behind the gate. It must check the pod, and remove the label. See the node: $node",
+		PullFailed:       "The old pod stays. Correct why the kubelet rejects the pull pod. See the node: $node",
+		GateClosed:       "Check the program behind the gate, or raise --deadline. It must prepare the node, and set the label to the token. See the node: $node",
+		GateHeld:         "Check the program behind the gate, or raise --deadline. It must check the pod, and remove the label. See the node: $node",
 	}[cause]
 }
 
@@ -130,7 +130,7 @@ func refuser(message string) (reason, next string) {
 		{" ratio per ", "LimitRange", "Bring the limit as close to the request as the LimitRange of the namespace demands."},
 		{" usage per ", "LimitRange", "Set requests and limits that the LimitRange of the namespace allows."},
 		{` cannot patch resource "pods"`, "Forbidden", "Allow the program to patch pods. Steering needs the role daemonplan-steer-methods."},
-		{` cannot create resource "pods"`, "Forbidden", "Allow the program to create pods. Steering needs the role daemonplan-steer-methods."},
+		{` cannot create resource "pods"`, "Forbidden", "Allow the program to create pods. For pull pods, steering needs the role daemonplan-steer-methods."},
 	} {
 		if strings.Contains(" "+message, r.part) {
 			return r.reason, r.next

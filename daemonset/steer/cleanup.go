@@ -13,6 +13,9 @@ import (
 // empty, and only then call [HandBack].
 func CleanUp(o daemonset.Objects) daemonset.Plan {
 	ds := o.DaemonSet
+	if ds == nil {
+		return daemonset.Plan{}
+	}
 	plan := daemonset.Plan{DaemonSetRef: daemonset.Ref{Namespace: ds.Namespace, Name: ds.Name, UID: ds.UID}}
 	for _, pod := range o.Pods {
 		if pod == nil || pod.DeletionTimestamp != nil {

@@ -27,7 +27,7 @@ const ProgramAnnotation = "daemonplan.dev/steered-by"
 // IsSteered reports whether a program has steered the DaemonSet, and has not removed its conditions.
 func IsSteered(ds *appsv1.DaemonSet) bool { return condition.IsTrue(ds, Steered) }
 
-// HandBack returns the decision for a DaemonSet without a rollout policy: its conditions become false.
+// HandBack returns the decision for a DaemonSet without a rollout policy: its conditions become false. Apply [CleanUp] first.
 func HandBack(ds *appsv1.DaemonSet, now time.Time) Decision {
 	text := condition.Text{
 		Reason: "HandedBack", Since: now,

@@ -72,7 +72,8 @@ func Combine(controller, steering daemonset.Plan) daemonset.Plan {
 		if !ok { // the plan of a Planner has no reports
 			continue
 		}
-		if n.Exempt, n.Method = report.Exempt, report.Method; n.Reason == daemonset.UpdateOnDelete || n.Reason == "" && report.Reason == daemonset.GateHeld {
+		n.Exempt, n.Method, n.Analysis = report.Exempt, report.Method, report.Analysis
+		if n.Reason == daemonset.UpdateOnDelete || n.Reason == "" && report.Reason == daemonset.GateHeld {
 			n.Reason, n.Until = report.Reason, report.Until
 		}
 	}

@@ -1,5 +1,6 @@
 // Package steer updates DaemonSets beside the DaemonSet controller of Kubernetes. To steer a DaemonSet means to choose which of its
 // outdated pods are deleted next. The DaemonSet has the update strategy OnDelete, and the controller creates the replacements.
+// With prePull, gate or inPlace, the plan of a decision also has Pulls, Requests and Updates.
 //
 // Rollout policies work as in package daemonset, with three exceptions:
 //

@@ -35,5 +35,5 @@ window: {start: "22:00", end: "04:00", days: [Mon, Tue, Wed, Thu], timeZone: Eur
 	fmt.Println(err)
 	// Output:
 	// OutsideWindow until 2026-03-10 21:00:00 +0000 UTC
-	// line 1: bakeTime: has no effect without canary or waves
+	// line 1: bakeTime: has no effect without canary, steps or waves
 }

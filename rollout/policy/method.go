@@ -1,6 +1,13 @@
 package policy
 
-import "github.com/daemonplan/daemonplan/rollout"
+import (
+	"slices"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/daemonplan/daemonplan/rollout"
+)
 
 // PrePull keeps the outdated pod of a node until the node has the new images.
 func PrePull() rollout.Policy { return withMethod(rollout.Method{PrePull: true}) }
@@ -21,11 +28,30 @@ func (b *builder) addMethod(s *Spec) {
 		b.add(PrePull())
 	}
 	if s.Gate != "" {
-		b.checkLabel("gate", s.Gate)
-		b.check(s.PerGroup == nil || s.PerGroup.NodeLabel != s.Gate, "gate: must differ from perGroup.nodeLabel, because its value changes")
+		b.checkGate(s)
 		b.add(Gate(s.Gate))
 	}
 	if s.InPlace {
 		b.add(InPlace())
+	}
+}
+
+// checkGate refuses labels with another purpose. They would hold their nodes from the start, and the program would remove them.
+func (b *builder) checkGate(s *Spec) {
+	b.checkLabel("gate", s.Gate)
+	b.check(s.Gate != "true" && s.Gate != "false" && !strings.Contains("."+s.Gate, ".kubernetes.io/"),
+		"gate: must be a node label of your own, such as example.com/drained")
+	inLabels := func(labels map[string]string) bool {
+		_, ok := labels[s.Gate]
+		return ok
+	}
+	inSelector := func(l metav1.LabelSelector) bool {
+		return inLabels(l.MatchLabels) || slices.ContainsFunc(l.MatchExpressions, func(r metav1.LabelSelectorRequirement) bool { return r.Key == s.Gate })
+	}
+	const differ = "gate: must differ from %s, because its value changes"
+	b.check(s.PerGroup == nil || s.PerGroup.NodeLabel != s.Gate, differ, "perGroup.nodeLabel")
+	b.check(!slices.ContainsFunc(s.Waves, inLabels) && !slices.ContainsFunc(s.WaveSelectors, inSelector), differ, "the labels of waves")
+	if c := s.Canary; c != nil {
+		b.check(!inLabels(c.NodeSelector) && (c.Selector == nil || !inSelector(*c.Selector)), differ, "the labels of canary.nodeSelector")
 	}
 }

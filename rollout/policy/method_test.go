@@ -27,13 +27,18 @@ func TestMethodFields(t *testing.T) {
 		require.Equal(t, want, p.Rules.Method, text)
 	}
 	for text, want := range map[string]string{
-		"steps: [0]":                     `steps\[0\]`,
-		"steps: [many]":                  `steps\[0\]`,
-		"steps: [2, 2]":                  `steps\[1\].*larger`,
-		"steps: [50%, 3, 10%]":           `steps\[2\].*larger`,
-		"analysis: external":             "analysis.*steps",
-		"{steps: [1], analysis: manual}": "analysis.*external",
-		"gate: not a key":                "gate",
+		"steps: [0]":                                `steps\[0\]`,
+		"steps: [many]":                             `steps\[0\]`,
+		"steps: [2, 2]":                             `steps\[1\].*larger`,
+		"steps: [50%, 3, 10%]":                      `steps\[2\].*larger`,
+		"analysis: external":                        "analysis.*steps",
+		"{steps: [1], analysis: manual}":            "analysis.*external",
+		"gate: false":                               "label of your own",
+		"gate: kubernetes.io/hostname":              "label of your own",
+		"{gate: x, waves: [{x: a}]}":                "gate.*waves",
+		"{gate: x, canary: {nodeSelector: {x: a}}}": "gate.*canary.nodeSelector",
+		"{gate: x, waves: [{matchExpressions: [{key: x, operator: Exists}]}]}": "gate.*waves",
+		"gate: not a key": "gate",
 		"{gate: x, perGroup: {nodeLabel: x, maxUnavailable: 1}}": "gate.*perGroup.nodeLabel",
 	} {
 		_, err := read(text)

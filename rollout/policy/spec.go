@@ -204,12 +204,12 @@ func (b *builder) addOrder(s *Spec, approved string) {
 	}
 	if s.BakeTime != nil {
 		b.check(s.BakeTime.Duration > 0, "bakeTime: must be a duration such as 10m")
-		b.check(hasStages, "bakeTime: has no effect without canary or waves")
+		b.check(hasStages, "bakeTime: has no effect without canary, steps or waves")
 		b.add(Bake(s.BakeTime.Duration))
 	}
 	if s.Approval != "" {
 		b.check(s.Approval == Manual, "approval: must be %s", Manual)
-		b.check(hasStages, "approval: has no effect without canary or waves")
+		b.check(hasStages, "approval: has no effect without canary, steps or waves")
 		b.check(len(approved) <= maxApprovedBytes, "the annotation %s is longer than %d KiB; remove old approvals", ApprovedAnnotation, maxApprovedBytes>>10)
 		b.add(Approval(strings.Fields(strings.ReplaceAll(approved, ",", " "))...))
 	}

@@ -38,3 +38,6 @@ func Connect(p *Program, args []string, accountDir string, log io.Writer) (clien
 	p.Configure(&cfg)
 	return cfg, err
 }
+
+// Describe counts the changes of a plan.
+var Describe = describe

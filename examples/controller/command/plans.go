@@ -68,6 +68,7 @@ func (p *plans) record(r clusterapi.SyncRecord) {
 // describe counts the changes of a plan. It omits the status, which changes whenever a pod becomes ready.
 func describe(p daemonset.Plan) string {
 	var changes []string
+	deletes := slices.DeleteFunc(slices.Clone(p.Deletes), func(d daemonset.PodDelete) bool { return d.Reason == daemonset.PullEnded })
 	for _, change := range []struct {
 		format string
 		count  int
@@ -76,7 +77,8 @@ func describe(p daemonset.Plan) string {
 		{"relabel %d pod(s)", len(p.Relabels)},
 		{"change %d revision(s)", len(p.Revisions)},
 		{"create %d pod(s)", len(p.Creates)},
-		{"delete %d pod(s)", len(p.Deletes)},
+		{"delete %d pod(s)", len(deletes)},
+		{"end %d pull(s)", len(p.Deletes) - len(deletes)},
 		{"pull on %d node(s)", len(p.Pulls)},
 		{"change %d request(s)", len(p.Requests)},
 		{"patch %d pod(s)", len(p.Updates)},

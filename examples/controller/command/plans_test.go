@@ -180,3 +180,8 @@ func writes(client *fake.Clientset) []string {
 	slices.Sort(list)
 	return slices.Compact(list)
 }
+
+func TestPullPodsAreCountedApart(t *testing.T) {
+	plan := daemonset.Plan{Deletes: []daemonset.PodDelete{{Reason: daemonset.PullEnded}, {}, {}}}
+	assert.Equal(t, "delete 2 pod(s), end 1 pull(s)", command.Describe(plan))
+}

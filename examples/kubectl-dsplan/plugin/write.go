@@ -2,6 +2,7 @@ package plugin
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -116,7 +117,9 @@ func (w *writer) sendToPods(ctx context.Context, ds *appsv1.DaemonSet, c control
 	for i, pod := range c.Pods {
 		current, err := w.getDaemonSet(ctx, ds.Name)
 		if err == nil {
-			_, err = c.Patch(current)
+			if _, err = c.Patch(current); err != nil && i > 0 && w.dryRun == "none" {
+				err = errors.New("the DaemonSet was changed meanwhile, so only some pods have the verdict; check its status, and try again")
+			}
 		}
 		if err == nil {
 			_, err = w.client.CoreV1().Pods(ds.Namespace).Patch(ctx, pod.Name, types.MergePatchType, pod.Patch, options)
