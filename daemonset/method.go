@@ -59,12 +59,24 @@ func (ds *daemonSet) checkMethod(m rollout.Method) error {
 	case m == rollout.Method{}:
 	case ds.surge:
 		return errors.New(field + ": does not work with maxSurge; remove the field, or set maxSurge to 0")
-	case labels.Set(ds.obj.Spec.Template.Spec.NodeSelector).Has(m.Gate):
-		return errors.New("gate: must not be a key of the nodeSelector, because its value changes")
+	case m.Gate != "" && selectsBy(&ds.obj.Spec.Template.Spec, m.Gate):
+		return errors.New("gate: must not be a key of the nodeSelector or the node affinity, because its value changes")
 	case field != "gate" && ds.selector.Matches(labels.Set{PullLabel: string(ds.ref.UID)}):
 		return fmt.Errorf("%s: does not work with this spec.selector, which would match the pull pods", field)
 	}
 	return nil
+}
+
+// selectsBy reports whether a node label decides where the pods can run.
+func selectsBy(spec *corev1.PodSpec, key string) bool {
+	if a := spec.Affinity; a != nil && a.NodeAffinity != nil && a.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution != nil {
+		for _, term := range a.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution.NodeSelectorTerms {
+			if slices.ContainsFunc(term.MatchExpressions, func(r corev1.NodeSelectorRequirement) bool { return r.Key == key }) {
+				return true
+			}
+		}
+	}
+	return labels.Set(spec.NodeSelector).Has(key)
 }
 
 // methodOf returns the method for an outdated pod. It is nil without a rollout.Method, and for a missing pod or node.
@@ -133,7 +145,7 @@ func (c *cluster) planMethodCleanup(plan *Plan) {
 	}
 	for _, name := range slices.Sorted(maps.Keys(c.requests)) {
 		p := c.newPod(c.requests[name])
-		if p.state != Terminating && c.endsRequest(&p) && !plan.writesPod(name) {
+		if len(plan.Requests) < c.options.burst() && p.state != Terminating && c.endsRequest(&p) && !plan.writesPod(name) {
 			patch := podPatch(p.obj, fields{rollout.RequestLabel: nil}, fields{rollout.RequestTimeAnnotation: nil}, nil)
 			plan.Requests = append(plan.Requests, GateRequest{Node: p.obj.Spec.NodeName, Pod: refTo(&p.obj.ObjectMeta), Patch: patch})
 		}

@@ -142,6 +142,12 @@ func TestMethodInvalid(t *testing.T) {
 		{"gate: drained", "gate.*maxSurge", surge},
 		{"gate: pool", "gate.*nodeSelector", func(ds *appsv1.DaemonSet) { ds.Spec.Template.Spec.NodeSelector = map[string]string{"pool": "x"} }},
 		{"gate: role", "gate.*nodeSelector", func(ds *appsv1.DaemonSet) { ds.Spec.Template.Spec.NodeSelector = map[string]string{"role": ""} }},
+		{"gate: pool", "gate.*node affinity", func(ds *appsv1.DaemonSet) {
+			term := corev1.NodeSelectorTerm{MatchExpressions: []corev1.NodeSelectorRequirement{{Key: "pool", Operator: "Exists"}}}
+			ds.Spec.Template.Spec.Affinity = &corev1.Affinity{NodeAffinity: &corev1.NodeAffinity{
+				RequiredDuringSchedulingIgnoredDuringExecution: &corev1.NodeSelector{NodeSelectorTerms: []corev1.NodeSelectorTerm{term}},
+			}}
+		}},
 		{"prePull: true", "prePull.*spec.selector", func(ds *appsv1.DaemonSet) {
 			ds.Spec.Selector = &metav1.LabelSelector{MatchExpressions: []metav1.LabelSelectorRequirement{{Key: "x", Operator: "DoesNotExist"}}}
 		}},

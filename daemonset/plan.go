@@ -31,10 +31,10 @@ type Plan struct {
 	Relabels  []Relabel               `json:"relabels,omitempty"` // by pod name
 	Revisions []RevisionChange        `json:"revisions,omitempty"`
 	Creates   []PodCreate             `json:"creates,omitempty"` // the most urgent first, then by rank and name of the node
-	Deletes   []PodDelete             `json:"deletes,omitempty"` // likewise
 	Pulls     []PodPull               `json:"pulls,omitempty"`   // only with a rollout.Method, as the next two
 	Requests  []GateRequest           `json:"requests,omitempty"`
 	Updates   []PodUpdate             `json:"updates,omitempty"`
+	Deletes   []PodDelete             `json:"deletes,omitempty"`  // in the order of Creates, and then pull pods
 	Failures  []backoff.Key           `json:"failures,omitempty"` // failed pods that Deletes contains; each advances the backoff of its node
 	Rollback  *Rollback               `json:"rollback,omitempty"` // only if Options.Policy requests it
 	Status    *appsv1.DaemonSetStatus `json:"status,omitempty"`   // nil if the status is up to date

@@ -103,7 +103,8 @@ func (c *cluster) hasPulled(outdated *corev1.Pod) bool {
 		c.rollout.Attempt.IsRequested(outdated) && strings.HasSuffix(outdated.Labels[rollout.RequestLabel], pulledSuffix)
 }
 
-// pullPod copies what registries and admission check. It has no labels of the template, so that no Service selects it.
+// pullPod copies what registries and admission check. It has no labels of the template, so that no Service selects it. It has
+// no priority class, so that it displaces no pod.
 func (c *cluster) pullPod(n *node, outdated *corev1.Pod) *corev1.Pod {
 	from := c.specFor(n).DeepCopy()
 	pod := &corev1.Pod{

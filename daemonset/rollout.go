@@ -54,11 +54,14 @@ func (r *Rollout) sameMessage(o *Rollout) bool {
 		reason                                          rollout.Reason
 		stable, approval                                string
 		failed                                          int
-		reserved, pulls                                 bool
+		reserved, pulls, held                           bool
 		wayBack, restart, updated, incomplete, outdated bool
 	}
 	of := func(r *Rollout) basis {
-		return basis{r.Phase, r.Reason, r.Stable, r.Approval, r.Failed, r.Reserved > 0, r.FailedPulls > 0, r.WayBack, r.NeedsRestart, r.Updated > 0, r.Incomplete > 0, r.Outdated > 0}
+		return basis{
+			r.Phase, r.Reason, r.Stable, r.Approval, r.Failed, r.Reserved > 0, r.FailedPulls > 0, r.Held > 0,
+			r.WayBack, r.NeedsRestart, r.Updated > 0, r.Incomplete > 0, r.Outdated > 0,
+		}
 	}
 	omitsLeftOut := len(r.NeedHelp) > 0 && r.Incomplete > 0
 	return of(r) == of(o) && slices.Equal(r.NeedHelp, o.NeedHelp) && (omitsLeftOut || slices.Equal(r.LeftOut, o.LeftOut))

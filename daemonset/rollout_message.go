@@ -54,7 +54,7 @@ func (c *cluster) budgetMessage(r *Rollout) string {
 	switch rules := &c.attempt.Rules; {
 	case r.Reason == rollout.BudgetExhausted && len(r.LeftOut) > 0 && !rules.SkipDown && !rules.SkipIneligible:
 		return "These nodes can use up the budget: " + someNames(r.LeftOut) + ". If they are down, repair them or set skipDownNodes. "
-	case r.Method.Gate != "":
+	case r.Method.Gate != "" && (r.Held > 0 || r.Phase == rollout.Updating || Reason(r.Phase) == CanaryIncomplete):
 		return "Each node waits for the program behind the gate " + r.Method.Gate + ". If a node does not continue, check that program. "
 	case r.Reserved > 0 && r.Outdated > 0:
 		return "The rollout policy makes some nodes with an available pod use the budget, such as cordoned nodes. " +
@@ -105,6 +105,9 @@ func (c *cluster) failedMessage(r *Rollout) string {
 		return "Too many pods fail although their template was stable, so available pods stay."
 	}
 	text := "Too many updated pods fail."
+	if r.FailedPulls > 0 {
+		text = "The update fails on too many nodes."
+	}
 	if r.NeedsRestart || c.keepsStable() {
 		text += " " + c.restart()
 	}

@@ -42,7 +42,7 @@ const (
 	LimitNone    Limit = iota // every node takes the step at once
 	LimitPolicy               // only a policy can delay the step, because it costs no availability
 	LimitBudget               // maxUnavailable or maxSurge
-	LimitInPlace              // what the steps of LimitBudget leave of maxSurge
+	LimitInPlace              // what the steps of LimitBudget leave of maxSurge; unrelated to Method.InPlace
 	LimitSurplus              // the number of available pods beyond the desired number
 
 	// The following limits need an Attempt.
