@@ -85,7 +85,8 @@ func (c *cluster) stalledMessage(r *Rollout) string {
 	case PullFailed:
 		return "The pods with the label " + PullLabel + " show the cause. Correct it, or " + c.undo()
 	case Reason(rollout.AnalysisFailed):
-		return "An updated pod has failed the analysis. To continue, remove its label " + rollout.FailedLabel + ". To go back, " + c.undo()
+		return "An updated pod has failed the analysis. To continue, replace its label " + rollout.FailedLabel + " with " + rollout.PassedLabel +
+			". To go back, " + c.undo()
 	case Reason(rollout.NoCanaryNodes):
 		if stages := c.attempt.Rules.Stages; len(stages) > 0 && !stages[0].Canary {
 			return "No eligible node has the labels of the first wave. Label a node, or correct the rollout policy."
@@ -146,6 +147,8 @@ func (c *cluster) updatingMessage(r *Rollout) string {
 		return "No pod is outdated. If the template is the cause, correct it or return to an earlier revision."
 	case !r.WayBack && (len(r.NeedHelp) > 0 || r.Updated+r.Incomplete == 0):
 		return "The update is not complete. If the template is the cause, " + c.undo()
+	case r.Method.InPlace:
+		return "The outdated pods are patched or replaced within maxUnavailable."
 	case c.ds.surge:
 		return "The outdated pods are replaced within maxSurge."
 	}

@@ -31,6 +31,7 @@ func TestDescribeShowsEveryField(t *testing.T) {
 		"Deletes[].Pod.UID",
 		"Requests[].Pod.Namespace", "Requests[].Pod.UID", "Requests[].Patch[]",
 		"Updates[].Pod.Namespace", "Updates[].Pod.UID", "Updates[].Patch[]",
+		"Deletes[].Pod.Namespace", "Deletes[].Pod.UID",
 		"Failures[].Owner",
 		"Failures[].Create", // never set in a plan
 		"SurgeBlocked[]",    // the reports of these nodes contain the reason
