@@ -25,7 +25,7 @@ type PodPatch struct {
 //
 // Passing changes the failed verdicts if there are any, and otherwise needs a stage that awaits it. Failing applies to the
 // pods that await a verdict, or else to all updated pods.
-func Verdict(s daemonset.Snapshot, passed bool, expected string) (Change, error) {
+func Verdict(s daemonset.Snapshot, passed bool, expected string) (Change, error) { //nolint:revive // passed is the verdict
 	plan, err := planOf(s)
 	if err != nil {
 		return Change{}, err

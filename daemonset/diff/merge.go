@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/strategicpatch"
 
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
+	"github.com/daemonplan/daemonplan/daemonset/steer"
 )
 
 // Merged is the result of [Merge].
@@ -27,7 +28,7 @@ type Merged struct {
 // nulls and zeros differ from missing fields. A stored field stays if neither this manifest nor the last applied one has it.
 //
 // Helm, server-side apply and kubectl create do not record the last applied manifest. Merge then assumes that it had all stored
-// fields, apart from those that servers and kubectl rollout restart add.
+// fields, apart from those that servers, steering and kubectl rollout restart add.
 //
 // Merge returns an error if the manifest cannot be decoded or merged. In all other respects it is like [Apply].
 func Merge(stored *appsv1.DaemonSet, manifest []byte) (Merged, error) {
@@ -54,6 +55,9 @@ func assume(stored, replaced *appsv1.DaemonSet, manifest []byte) Merged {
 	var removed []Field
 	if patched, err := threeWay(stored, nil, manifest); err == nil {
 		keepAdded(&replaced.Spec.Template, &patched.Spec.Template)
+		if steer.IsRequested(patched) { // the command that steers has probably set the strategy
+			replaced.Spec.UpdateStrategy = patched.Spec.UpdateStrategy
+		}
 		removed = fields(update(stored, patched), update(stored, replaced))
 	} else { // server-side apply merges more lists, such as one port with two protocols
 		removed = slices.DeleteFunc(fields(stored, replaced), func(f Field) bool { return f.After != "" })

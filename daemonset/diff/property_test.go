@@ -124,7 +124,7 @@ func checkNode(t *testing.T, n *diff.Node, before, after daemonset.Plan) {
 		assert.NotEqual(t, placement.Run, n.After)
 		assert.NotEmpty(t, n.Pods)
 		assert.NotEmpty(t, n.Because)
-	case diff.Replaced, diff.Outdated:
+	case diff.Replaced, diff.Outdated, diff.Patched:
 		for _, name := range n.Pods {
 			assert.True(t, slices.ContainsFunc(is.Pods, func(on daemonset.PodReport) bool { return on.Ref.Name == name && !on.Updated }))
 		}

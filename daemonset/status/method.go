@@ -126,7 +126,7 @@ func (e *evaluation) methodProblem(report *daemonset.NodeReport) (Problem, bool)
 }
 
 // livePod returns the first live pod that is updated, or that is not. It returns an empty pod if there is none.
-func (e *evaluation) livePod(report *daemonset.NodeReport, updated bool) *corev1.Pod {
+func (e *evaluation) livePod(report *daemonset.NodeReport, updated bool) *corev1.Pod { //nolint:revive // updated is the value to find
 	for _, r := range report.Pods {
 		if pod := e.Pods[r.Ref]; pod != nil && r.State == daemonset.Live && r.Updated == updated {
 			return pod

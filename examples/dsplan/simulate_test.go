@@ -164,3 +164,20 @@ func TestSimulateUsage(t *testing.T) {
 	assert.Contains(t, help.out, "-seed N")
 	assert.Contains(t, dsplan("", "help").out, "dsplan simulate -f FILE")
 }
+
+// TestManifestOfSteeredDaemonSet: only a manifest that sets the strategy ends steering.
+func TestManifestOfSteeredDaemonSet(t *testing.T) {
+	healthy, err := os.ReadFile("testdata/files/healthy.yaml")
+	require.NoError(t, err)
+	manifest, err := os.ReadFile("testdata/files/with-image.yaml")
+	require.NoError(t, err)
+	steered := strings.Replace(string(healthy), "type: RollingUpdate", "type: OnDelete", 1)
+	steered = strings.Replace(steered, "annotations:\n", "annotations:\n      daemonplan.dev/rollout-policy: 'partition: 2'\n", 1)
+	files := write(t, "steered.yaml", steered)
+
+	got := dsplan(string(manifest), "simulate", "-f", files[0], "-with", "-")
+	assert.Contains(t, got.out, "1 of 3 nodes complete")
+	got = dsplan(string(manifest)+"  updateStrategy: {type: RollingUpdate}\n", "simulate", "-f", files[0], "-with", "-")
+	assert.Contains(t, got.out, "3 of 3 nodes complete")
+	assert.Contains(t, got.err, "the manifest ends steering")
+}

@@ -27,8 +27,6 @@ func TestDescribeShowsEveryField(t *testing.T) {
 		"Relabels[].Pod.Namespace",
 		"Relabels[].Pod.UID",
 		"Creates[].Stable", // only for another plan
-		"Deletes[].Pod.Namespace",
-		"Deletes[].Pod.UID",
 		"Requests[].Pod.Namespace", "Requests[].Pod.UID", "Requests[].Patch[]",
 		"Updates[].Pod.Namespace", "Updates[].Pod.UID", "Updates[].Patch[]",
 		"Deletes[].Pod.Namespace", "Deletes[].Pod.UID",

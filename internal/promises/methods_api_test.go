@@ -84,7 +84,7 @@ func (a methodAPI) DeletePod(_ context.Context, ref daemonset.Ref) error {
 	return nil
 }
 
-func (a methodAPI) patched(ref daemonset.Ref, patch []byte) (*pod, *corev1.Pod, error) {
+func (a methodAPI) patched(ref daemonset.Ref, patch []byte) (*pod, *corev1.Pod, error) { //nolint:revive // the model and the object of one pod
 	p, err := a.target(ref)
 	if err != nil {
 		return nil, nil, err

@@ -8,6 +8,8 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset/diff"
 	"github.com/daemonplan/daemonplan/daemonset/dump"
+	"github.com/daemonplan/daemonplan/daemonset/steer"
+	"github.com/daemonplan/daemonplan/rollout/policy"
 	corev1 "k8s.io/api/core/v1"
 )
 
@@ -78,6 +80,11 @@ func (s *simulation) merge(live dump.DaemonSet, manifest *dump.DaemonSet) (err e
 	merged, err := diff.Merge(live.Objects.DaemonSet, manifest.Manifest)
 	if len(merged.Assumed) > 0 {
 		s.warn(nameOf(live) + ": " + strings.TrimSpace(describeAssumed(merged.Assumed)))
+	}
+	if err == nil && steer.IsRequested(live.Objects.DaemonSet) && !steer.IsRequested(merged.DaemonSet) {
+		s.warn(nameOf(live) + ": the manifest ends steering, so kube-controller-manager updates the pods without the rollout policy")
+		delete(merged.DaemonSet.Annotations, policy.Annotation)
+		delete(merged.DaemonSet.Annotations, policy.PausedAnnotation)
 	}
 	manifest.Objects.DaemonSet = merged.DaemonSet
 	return err
