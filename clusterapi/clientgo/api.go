@@ -23,8 +23,10 @@ type API struct {
 	Recorder record.EventRecorder // nil drops all events
 }
 
-var _ clusterapi.ClusterAPI = (*API)(nil)
-var _ clusterapi.PodUpdater = (*API)(nil)
+var (
+	_ clusterapi.ClusterAPI = (*API)(nil)
+	_ clusterapi.PodUpdater = (*API)(nil)
+)
 
 // GetDaemonSet implements clusterapi.Reader.
 func (a *API) GetDaemonSet(ctx context.Context, key types.NamespacedName) (*appsv1.DaemonSet, error) {

@@ -30,8 +30,10 @@ type API struct {
 	templates clusterapi.TemplateCache
 }
 
-var _ clusterapi.ClusterAPI = (*API)(nil)
-var _ clusterapi.PodUpdater = (*API)(nil)
+var (
+	_ clusterapi.ClusterAPI = (*API)(nil)
+	_ clusterapi.PodUpdater = (*API)(nil)
+)
 
 // Observe implements clusterapi.Reader. For Objects.StoredTemplate, it reads each generation of a DaemonSet once from Live,
 // as an unstructured object.

@@ -67,6 +67,7 @@ func restrictedWithLimits(ds *appsv1.DaemonSet) {
 
 // badTag runs under restricted Pod Security, with a quota that the daemon uses up.
 func (r *methodRunner) badTag(t *testing.T) {
+	t.Helper()
 	s, nodes := r.start(t, 1, "prePull: true", restrictedWithLimits)
 	s.kubectl("", "label", "namespace", s.ns, "pod-security.kubernetes.io/enforce=restricted")
 	s.kubectl("", "create", "quota", "full", "--hard=cpu=100m,memory=10Mi,limits.cpu=100m,limits.memory=10Mi")
@@ -89,6 +90,7 @@ func (r *methodRunner) badTag(t *testing.T) {
 
 // downtime has a long pull, because a busy machine needs seconds to replace a pod.
 func (r *methodRunner) downtime(t *testing.T) {
+	t.Helper()
 	with, fast := r.start(t, 1, "prePull: true")
 	without, slow := r.start(t, 1, "canary: {nodes: 1}")
 	with.change(image("v2-90s"))
@@ -103,6 +105,7 @@ func (r *methodRunner) downtime(t *testing.T) {
 }
 
 func (r *methodRunner) inPlace(t *testing.T) {
+	t.Helper()
 	s, nodes := r.start(t, 2, "inPlace: true", pullAlways)
 	before := s.uids()
 	s.change(image("v2-8s"))
@@ -130,6 +133,7 @@ func (r *methodRunner) inPlace(t *testing.T) {
 }
 
 func (r *methodRunner) steps(t *testing.T) {
+	t.Helper()
 	s, _ := r.start(t, 3, "steps: [1, 50%]\nanalysis: external")
 	s.change(image("v2"))
 	waitAt := func(versions string, phase steer.Phase) string {

@@ -21,6 +21,7 @@ const drainedLabel = "example.com/drained"
 
 // gate runs examples/drain. Node 0 has a workload with a disruption budget, and the program. A person has cordoned node 1.
 func (r *methodRunner) gate(t *testing.T) {
+	t.Helper()
 	s, nodes := r.start(t, 2, "inPlace: true\ngate: "+drainedLabel, pullAlways)
 	d, before := newDrainFixture(s), s.uids()
 	s.changeNode(s.node(1), func(node *corev1.Node) { node.Spec.Unschedulable = true })

@@ -102,7 +102,7 @@ func (g Gate) evict(ctx context.Context, node, token string) (answer string, err
 }
 
 // patch writes the label, the annotation and the cordon together, unless the node has changed. An empty value removes its key.
-func (g Gate) patch(ctx context.Context, node *corev1.Node, answer, mark string, cordon bool) error {
+func (g Gate) patch(ctx context.Context, node *corev1.Node, answer, mark string, cordon bool) error { //nolint:revive // one value for each patched field
 	type object = map[string]any
 	entry := func(value string) object {
 		if value == "" {

@@ -1,4 +1,4 @@
-package command
+package command //nolint:testpackage // it converts a plan that no dump gives
 
 import (
 	"encoding/json"
