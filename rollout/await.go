@@ -17,17 +17,17 @@ const maxAwaited = 200
 func (t *Totals) Await(in *Input, r Record, starting []string) Record {
 	limit, before := in.Attempt.Rules.MaxFailed, r.Awaited
 	r.Awaited = nil
-	if limit == nil || in.Attempt.IsWayBack() || len(t.withoutPod.set)+len(starting) == 0 {
+	if limit == nil || in.Attempt.IsWayBack() || len(t.withoutPod.reasons)+len(starting) == 0 {
 		return r
 	}
 	r.Awaited = map[string]time.Time{}
 	for _, name := range slices.Sorted(maps.Keys(before)) {
-		if t.withoutPod.set[name] || slices.Contains(starting, name) {
+		if _, waits := t.withoutPod.reasons[name]; waits || slices.Contains(starting, name) {
 			r.Awaited[name] = before[name]
 		}
 	}
 	if len(r.Awaited) > 0 || !in.Now.Before(r.LastAwaited.Add(limit.Deadline)) {
-		r.addAwaited(slices.Concat(t.withoutPod.sorted(), starting), min(limit.Pods, maxAwaited), in.Now.UTC().Truncate(time.Second))
+		r.addAwaited(slices.Concat(t.withoutPod.sorted(), starting), min(limit.Pods, maxAwaited), planTime(in.Now))
 	}
 	return r
 }

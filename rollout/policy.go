@@ -101,10 +101,13 @@ type policyResult struct {
 	progress Progress // what the node adds to the Progress of the update
 
 	// These fields need an Attempt.
-	name    string
-	digest  Digest
-	facts   facts
-	recheck time.Time
+	name      string
+	digest    Digest
+	pool      Digest // see nodeState.poolOf
+	facts     facts
+	why       Reason    // the node is left out, needs help or fails
+	downSince time.Time // zero if the node is ready
+	recheck   time.Time
 }
 
 // applyPolicy changes what a node needs to what the policy allows there.

@@ -1,18 +1,44 @@
 package rollout
 
+import "cmp"
+
 // stagePhase returns what the open stage waits for. The result is empty if the stage can pass.
 func (t *Totals) stagePhase(a *Attempt) Phase {
 	stage := a.openStage()
-	needed, members := t.neededMembers(stage), t.nodes[isMember]
+	if stage.Selector == nil {
+		if phase := t.poolsPhase(a); phase != "" {
+			return phase
+		}
+	}
+	untested := t.nodes[runsNewTemplate] == 0 && a.Record.Passed == 0
 	switch {
-	case members < needed && choicesLeft(&a.Record, stage.size(t.progress.Desired)) <= 0:
-		return Phase(CanariesLost)
-	case members >= needed && t.nodes[runsNewTemplate] == 0 && a.Record.Passed == 0:
+	case untested && t.nodes[isSickMember] > 0:
+		return Phase(StillBroken)
+	case untested:
 		return Phase(NoCanaryNodes)
-	case members < needed || t.nodes[isFailing] > 0 || len(a.Record.Failed) > 0:
+	case t.nodes[isFailing] > 0 || len(a.Record.Failed) > 0:
 		return stage.phase()
 	}
 	return t.membersPhase(a)
+}
+
+// poolsPhase is stagePhase while a pool lacks members. Otherwise it is empty.
+func (t *Totals) poolsPhase(a *Attempt) (phase Phase) {
+	for _, p := range t.poolsOf(a) {
+		switch {
+		case p.nodes[isMember] >= p.needed():
+			if t.nodes[isMember] == 0 && p.nodes[isSpare] > 0 && p.sickChoicesLeft() > 0 { // a pause delays the choice of a sick node
+				phase = cmp.Or(phase, a.openStage().phase())
+			}
+		case p.choicesLeft() <= 0:
+			return Phase(CanariesLost)
+		case p.hasOnlySickLeft():
+			phase = Phase(StillBroken)
+		default:
+			phase = cmp.Or(phase, a.openStage().phase())
+		}
+	}
+	return phase
 }
 
 // membersPhase is stagePhase for a stage that has all members, while no node fails.
@@ -28,12 +54,15 @@ func (t *Totals) membersPhase(a *Attempt) Phase {
 	return ""
 }
 
-// neededMembers returns how many members the open stage must have. A cluster can be smaller than the stage.
-func (t *Totals) neededMembers(stage *Stage) int {
-	if stage.Selector != nil {
+// largestPool returns the most members that the open stage needs in one pool.
+func (t *Totals) largestPool(a *Attempt) (members int) {
+	if a.openStage().Selector != nil {
 		return t.nodes[isMember]
 	}
-	return min(stage.size(t.progress.Desired), t.nodes[isNeeded])
+	for _, p := range t.poolsOf(a) {
+		members = max(members, p.needed())
+	}
+	return members
 }
 
 // hasBaked reports whether the open stage waits for no member. If it has only new nodes, one of them must have baked.
@@ -58,7 +87,7 @@ func (t *Totals) turnReason(a *Attempt, start quota) Reason {
 	switch {
 	case stopped && t.pace.Until.IsZero():
 		return t.pace.Reason
-	case phase == NoCanaryNodes || phase == CanariesLost:
+	case phase == NoCanaryNodes || phase == CanariesLost || phase == StillBroken:
 		return phase
 	case stopped || stage.Selector == nil && start.nodes <= 0:
 		return start.reason

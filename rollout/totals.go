@@ -61,7 +61,9 @@ func (t *Totals) count(u *NodeUpdate, by int) {
 		if p.eligible && !p.terms.Exempt {
 			b := t.bucketOf(u)
 			t.started += by * (1 - p.progress.Outdated)
-			t.countInGroup(b.group, by)
+			if b.group != "" {
+				countKey(&t.groupSizes, b.group, by)
+			}
 			b.incomplete += by * (1 - p.progress.Complete)
 			b.pending += by * p.progress.Pending
 			if p.progress.Pending > 0 && p.terms.Until.After(b.pendingUntil) {
@@ -83,18 +85,6 @@ func (t *Totals) count(u *NodeUpdate, by int) {
 			b.steps[u.Limit] += by
 			b.ineligible[u.Limit] += by * toInt(u.leavesIneligible())
 		}
-	}
-}
-
-func (t *Totals) countInGroup(group string, by int) {
-	if group == "" {
-		return
-	}
-	if t.groupSizes == nil {
-		t.groupSizes = map[string]int{}
-	}
-	if t.groupSizes[group] += by; t.groupSizes[group] == 0 {
-		delete(t.groupSizes, group)
 	}
 }
 

@@ -58,7 +58,7 @@ func statuses(all []corev1.ContainerStatus) []corev1.ContainerStatus {
 	kept := slices.Clone(all)
 	for i, c := range all {
 		if c.State.Terminated != nil {
-			c.State.Terminated = &corev1.ContainerStateTerminated{ExitCode: c.State.Terminated.ExitCode, Reason: c.State.Terminated.Reason}
+			c.State.Terminated = &corev1.ContainerStateTerminated{ExitCode: c.State.Terminated.ExitCode, Reason: c.State.Terminated.Reason, FinishedAt: c.State.Terminated.FinishedAt}
 		}
 		kept[i] = corev1.ContainerStatus{
 			Name: c.Name, State: c.State, Ready: c.Ready, RestartCount: c.RestartCount, ContainerID: c.ContainerID, ImageID: c.ImageID,
@@ -96,7 +96,7 @@ func trimPod(pod *corev1.Pod) *corev1.Pod {
 	if pod.Spec.NodeName == "" && pod.Spec.Affinity != nil {
 		trimmed.Spec.Affinity = &corev1.Affinity{NodeAffinity: pod.Spec.Affinity.NodeAffinity}
 	}
-	trimmed.Status.Phase = pod.Status.Phase
+	trimmed.Status.Phase, trimmed.Status.Reason = pod.Status.Phase, pod.Status.Reason
 	trimmed.Status.InitContainerStatuses = statuses(pod.Status.InitContainerStatuses)
 	trimmed.Status.ContainerStatuses = statuses(pod.Status.ContainerStatuses)
 	for _, c := range pod.Status.Conditions {

@@ -53,5 +53,6 @@ func (b *builder) checkGate(s *Spec) {
 	b.check(!slices.ContainsFunc(s.Waves, inLabels) && !slices.ContainsFunc(s.WaveSelectors, inSelector), differ, "the labels of waves")
 	if c := s.Canary; c != nil {
 		b.check(!inLabels(c.NodeSelector) && (c.Selector == nil || !inSelector(*c.Selector)), differ, "the labels of canary.nodeSelector")
+		b.check(c.PerLabel != s.Gate, differ, "canary.perLabel")
 	}
 }

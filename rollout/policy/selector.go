@@ -16,10 +16,15 @@ func (b *builder) addCanary(c *CanarySpec) {
 		b.check(selector == nil, "canary: needs either nodeSelector or selector")
 		selector = &metav1.LabelSelector{MatchLabels: c.NodeSelector}
 	}
+	if c.PerLabel != "" {
+		b.check(selector == nil, "canary.perLabel: cannot be combined with nodeSelector; write nodes: 1 instead")
+		b.check(c.Nodes != nil, "canary.perLabel: needs the number of canaries in each pool, such as nodes: 1")
+		b.checkLabel("canary.perLabel", c.PerLabel)
+	}
 	b.check((c.Nodes != nil) != (selector != nil), "canary: needs either nodes or nodeSelector")
 	if c.Nodes != nil {
 		b.checkScaled("canary.nodes", c.Nodes, 1)
-		b.add(scaledCanary(*c.Nodes))
+		b.add(CanaryPerLabel(c.PerLabel, *c.Nodes))
 	}
 	if selector != nil {
 		b.add(CanaryNodes(b.selector("canary.nodeSelector", selector)))

@@ -30,11 +30,13 @@ func Canary(nodes int) rollout.Policy {
 	if nodes <= 0 {
 		return always(rollout.Pace{})
 	}
-	return scaledCanary(intstr.FromInt32(int32(min(nodes, math.MaxInt32))))
+	return CanaryPerLabel("", intstr.FromInt32(int32(min(nodes, math.MaxInt32))))
 }
 
-func scaledCanary(nodes intstr.IntOrString) rollout.Policy {
-	return staged([]*rollout.Stage{{Nodes: nodes, Canary: true}}, func(p rollout.Progress) rollout.Pace {
+// CanaryPerLabel is [Canary] with a number or percentage of each pool of nodes that have the same value of a label. Nodes without
+// the label are one pool, too. A pool without a working node does not delay the update. An empty label puts all nodes into one pool.
+func CanaryPerLabel(label string, nodes intstr.IntOrString) rollout.Policy {
+	return staged([]*rollout.Stage{{Nodes: nodes, Canary: true, PerLabel: label}}, func(p rollout.Progress) rollout.Pace {
 		n, _ := rollout.Scale(&nodes, 0, p.Desired) // the callers check the number
 		return rollout.Pace{Canary: n}
 	})

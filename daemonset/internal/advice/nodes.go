@@ -1,0 +1,136 @@
+package advice
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
+	"github.com/daemonplan/daemonplan/rollout"
+)
+
+// The most names in one list of a message. The account has all of them.
+const (
+	mostNeedHelp = 5
+	mostLeftOut  = 25
+)
+
+// nodesMessage names the nodes that keep the update from continuing. It never advises to delete a pod on a node that is down.
+// Such a node gets no new pod, and would leave the budget.
+func (s *Situation) nodesMessage() string {
+	switch {
+	case s.Phase == rollout.Complete:
+		return ""
+	case s.FailedPulls > 0:
+		return "A pull of the new images fails, so the old pod stays. Check these nodes: " + someNames(s.NeedHelp, mostNeedHelp) + ". "
+	case s.Phase == rollout.AnalysisFailed:
+		return "Check these nodes: " + someNames(s.NeedHelp, mostNeedHelp) + ". "
+	case len(s.NeedHelp) == 0:
+		return s.budgetMessage()
+	}
+	var text strings.Builder
+	var others []string
+	for _, g := range s.NeedHelpBy {
+		if format := s.helpFormat(g.Reason); format != "" {
+			fmt.Fprintf(&text, format, someNames(g.Nodes, mostNeedHelp))
+		} else {
+			others = append(others, g.Nodes...)
+		}
+	}
+	if len(others) == 0 {
+		return text.String()
+	}
+	slices.Sort(others)
+	text.WriteString("These nodes are down, or their pod is missing, fails or has crashed recently: " + someNames(others, mostNeedHelp) + ". Repair them. ")
+	if !s.KeepsStable { // a deleted pod can return with the stable template
+		text.WriteString("Delete a pod to retry only if its node is ready. ")
+	}
+	return text.String()
+}
+
+// helpFormat returns the sentences for nodes whose problem has its own remedy; otherwise it is empty.
+func (s *Situation) helpFormat(reason rollout.Reason) string {
+	switch reason {
+	case rollout.Sick:
+		const text = "The daemon was broken on these nodes before the update, and still is: %s. "
+		if s.Rules.Tolerate == nil {
+			return text + "Repair them, or set tolerateFailed to leave them out. "
+		}
+		return text + "Repair them. "
+	case rollout.NodeLost:
+		return "These nodes went down after the update had reached them: %s. Repair them. "
+	case rollout.StuckTerminating:
+		return "The old pod does not terminate on these nodes: %s. Check its finalizers and the kubelet. "
+	case rollout.Flapping:
+		return "These nodes or their updated pods lose their readiness again and again: %s. Check the probes and events of the pods. "
+	default:
+		return ""
+	}
+}
+
+// removedMessage says what happened to failed nodes that no longer exist.
+func (s *Situation) removedMessage() (text string) {
+	for _, g := range s.RemovedBy {
+		what := "failed"
+		if g.Reason == rollout.NodeLost {
+			what = "went down after the update had reached them"
+		}
+		text += "These nodes " + what + ", and were then removed: " + someNames(g.Nodes, mostNeedHelp) + ". "
+	}
+	if text == "" && s.NeedsRestart && len(s.NeedHelp) == 0 { // the record is from a release that stored no names
+		return "The failed nodes were removed. "
+	}
+	return text
+}
+
+// IsPassing reports whether the nodes are left out only because they have just joined or left.
+func IsPassing(g rollout.NodeGroup) bool {
+	return g.Reason == rollout.NodeNew || g.Reason == rollout.NodeRemoved
+}
+
+// leftOutMessage returns the sentence about nodes that stay left out, and that about nodes that only come and go.
+func (s *Situation) leftOutMessage() (lasting, passing string) {
+	if groups := slices.DeleteFunc(slices.Clone(s.LeftOutBy), IsPassing); len(groups) > 0 {
+		lasting = "Nodes that are left out: " + leftOutNames(groups) + "."
+	}
+	if groups := slices.DeleteFunc(slices.Clone(s.LeftOutBy), func(g rollout.NodeGroup) bool { return !IsPassing(g) }); len(groups) > 0 {
+		passing = "It does not wait for " + leftOutNames(groups) + "."
+	}
+	return lasting, passing
+}
+
+func whyLeftOut(reason rollout.Reason) string {
+	switch reason {
+	case rollout.Sick:
+		return "Sick: the daemon was broken there before the update, and still is"
+	case rollout.Tolerated:
+		return "Tolerated: the update fails there, within tolerateFailed"
+	default:
+		return plain.Clip(string(reason))
+	}
+}
+
+// leftOutNames returns a text such as "a, b (NodeDown); c (Misscheduled)".
+func leftOutNames(groups []rollout.NodeGroup) string {
+	const mostGroups = 10 // a policy in Go can have a reason for each node
+	var parts []string
+	for _, g := range groups[:min(len(groups), mostGroups)] {
+		parts = append(parts, someNames(g.Nodes, mostLeftOut)+" ("+whyLeftOut(g.Reason)+")")
+	}
+	if len(groups) > mostGroups {
+		parts = append(parts, "and more")
+	}
+	return strings.Join(parts, "; ")
+}
+
+// someNames shortens names that no node can have, because users can edit the record.
+func someNames(names []string, most int) string {
+	var shown []string
+	for _, name := range names[:min(len(names), most)] {
+		shown = append(shown, fmt.Sprintf("%.253s", name))
+	}
+	if len(names) > most {
+		return strings.Join(shown, ", ") + " and more"
+	}
+	return strings.Join(shown, ", ")
+}
