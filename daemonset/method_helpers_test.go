@@ -126,8 +126,13 @@ func crashPod(p *corev1.Pod) {
 	p.Status.Conditions[0].Status, p.Status.ContainerStatuses[0].RestartCount = corev1.ConditionFalse, 9
 }
 
-// expect plans, compares the Planner with Compute, and applies the plan. New daemon pods are ready at once.
 func (r *rig) expect(writes string) {
+	r.t.Helper()
+	require.Equal(r.t, writes, r.step(), daemonset.Describe(r.plan))
+}
+
+// step plans, compares the Planner with Compute, and applies the plan. New daemon pods are ready at once. It returns the writes.
+func (r *rig) step() string {
 	r.t.Helper()
 	r.now = r.now.Add(time.Second)
 	got, err := r.planner.Plan(daemonset.ControllerState{Now: r.now})
@@ -139,7 +144,7 @@ func (r *rig) expect(writes string) {
 	}
 	require.Equal(r.t, parts(r.plan), parts(got))
 	require.Empty(r.t, r.plan.Claims)
-	require.Equal(r.t, writes, strings.Join(slices.Concat(r.applyUsual(), r.applyMethods()), ", "), daemonset.Describe(r.plan))
+	return strings.Join(slices.Concat(r.applyUsual(), r.applyMethods()), ", ")
 }
 
 func (r *rig) applyUsual() (writes []string) {

@@ -26,15 +26,16 @@ import (
 // loadedPlanner is a Planner with all objects of a case, after its first plan.
 type loadedPlanner struct {
 	*daemonset.Planner
-	objects daemonset.Objects
-	state   daemonset.ControllerState
+	objects   daemonset.Objects
+	state     daemonset.ControllerState
+	hasPolicy bool
 }
 
 func newLoadedPlanner(tb testing.TB, c gen.Case) *loadedPlanner {
 	tb.Helper()
 	s := c.Snapshot
 	p := &loadedPlanner{
-		Planner: daemonset.NewPlanner(c.Options), objects: s.Objects,
+		Planner: daemonset.NewPlanner(c.Options), objects: s.Objects, hasPolicy: c.Options.Policy != nil,
 		state: daemonset.ControllerState{Now: s.Now, Pending: s.Pending, Backoff: s.Backoff, Suspended: s.Suspended},
 	}
 	p.Load(s.Objects)
@@ -57,7 +58,11 @@ type repeatedChange struct {
 }
 
 func repeatedChanges(p *loadedPlanner) []repeatedChange {
-	pods := changedAndOriginal(p.objects.Pods, func(pod *corev1.Pod) { pod.Status.Conditions = nil })
+	pods := changedAndOriginal(p.objects.Pods, func(pod *corev1.Pod) {
+		for i := range pod.Status.Conditions { // a pod that has long been unready would make its node sick, and change the record
+			pod.Status.Conditions[i].Status, pod.Status.Conditions[i].LastTransitionTime = corev1.ConditionFalse, metav1.NewTime(p.state.Now)
+		}
+	})
 	taint := corev1.Taint{Key: "dedicated", Effect: corev1.TaintEffectNoSchedule}
 	nodes := changedAndOriginal(p.objects.Nodes, func(node *corev1.Node) { node.Spec.Taints = []corev1.Taint{taint} })
 	ds := p.objects.DaemonSet
@@ -205,7 +210,8 @@ func TestPlannerAllocations(t *testing.T) {
 			})
 			t.Logf("%s, %s: %.0f allocations", bc.name, change.name, allocations)
 			limit := 10.0
-			if change.name == "status" { // comparing the specs allocates memory
+			// Comparing the specs allocates memory, and so does a new message that names the tainted node.
+			if change.name == "status" || change.name == "node" && p.hasPolicy {
 				limit = 40
 			}
 			assert.LessOrEqual(t, allocations, limit, "%s, %s", bc.name, change.name)

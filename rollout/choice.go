@@ -2,6 +2,7 @@ package rollout
 
 import (
 	"cmp"
+	"iter"
 	"maps"
 	"slices"
 	"strings"
@@ -15,26 +16,25 @@ const MaxPools = 1000
 // pool contains the nodes from which the open stage chooses its number of members. Without Stage.PerLabel, these are all nodes.
 type pool struct {
 	id     Digest // zero without Stage.PerLabel
-	nodes  *factCounts
+	nodes  factCounts
 	size   int // how many members it should have
 	chosen int // how many nodes it has chosen, including removed ones
 }
 
-// poolsOf returns the pools of the open stage, which must have no selector.
-func (t *Totals) poolsOf(a *Attempt) []pool {
-	stage := a.openStage()
-	if stage.PerLabel == "" {
-		return []pool{{nodes: &t.nodes, size: stage.size(t.progress.Desired), chosen: len(a.Record.Chosen)}}
+// poolsOf returns the pools of the open stage in any order. The stage must have no selector.
+func (t *Totals) poolsOf(a *Attempt) iter.Seq[pool] {
+	return func(yield func(pool) bool) {
+		switch stage := a.openStage(); {
+		case stage.PerLabel == "":
+			yield(pool{nodes: t.nodes, size: stage.size(t.progress.Desired), chosen: len(a.Record.Chosen)})
+		case len(t.pools) <= MaxPools:
+			for id, nodes := range t.pools {
+				if !yield(pool{id, *nodes, stage.size(nodes[isDesired]), len(a.Record.Pools[id])}) {
+					return
+				}
+			}
+		}
 	}
-	if len(t.pools) > MaxPools {
-		return nil
-	}
-	pools := make([]pool, 0, len(t.pools))
-	for _, id := range slices.Sorted(maps.Keys(t.pools)) {
-		nodes := t.pools[id]
-		pools = append(pools, pool{id, nodes, stage.size(nodes[isDesired]), len(a.Record.Pools[id])})
-	}
-	return pools
 }
 
 // needed returns how many members the pool must have. It can be smaller than the stage.
@@ -86,7 +86,7 @@ func (a *advance) fillPools() {
 	}
 	var removed, added []*policyResult
 	var unstarted, spares map[Digest][]*policyResult
-	for _, p := range a.poolsOf(a.in.Attempt) {
+	for p := range a.poolsOf(a.in.Attempt) {
 		switch missing := p.size - p.nodes[isMember]; {
 		case missing < 0 && p.nodes[isUnstarted] > 0:
 			members := a.best(&unstarted, isUnstarted)[p.id]

@@ -24,7 +24,7 @@ func (t *Totals) stagePhase(a *Attempt) Phase {
 
 // poolsPhase is stagePhase while a pool lacks members. Otherwise it is empty.
 func (t *Totals) poolsPhase(a *Attempt) (phase Phase) {
-	for _, p := range t.poolsOf(a) {
+	for p := range t.poolsOf(a) {
 		switch {
 		case p.nodes[isMember] >= p.needed():
 			if t.nodes[isMember] == 0 && p.nodes[isSpare] > 0 && p.sickChoicesLeft() > 0 { // a pause delays the choice of a sick node
@@ -59,7 +59,7 @@ func (t *Totals) largestPool(a *Attempt) (members int) {
 	if a.openStage().Selector != nil {
 		return t.nodes[isMember]
 	}
-	for _, p := range t.poolsOf(a) {
+	for p := range t.poolsOf(a) {
 		members = max(members, p.needed())
 	}
 	return members

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -217,7 +218,8 @@ func TestUpdate(t *testing.T) {
 		}
 		c.run(20)
 		require.Equal(t, steer.Complete, c.phases[len(c.phases)-1], "seed %d", seed)
-		require.LessOrEqual(t, len(c.phases), 10, "seed %d, %v", seed, c.phases)
+		bakes := 2 * strings.Count(policies[seed%7], "bakeTime") // each attempt says once that it bakes
+		require.LessOrEqual(t, len(c.phases), 10+bakes, "seed %d, %v", seed, c.phases)
 	}
 }
 
