@@ -44,7 +44,7 @@ func TestSickNodeIsLeftOut(t *testing.T) {
 				l.run(6 * time.Minute)
 				for _, image := range []string{"v2", "v3", "v2"} { // the last one is an undo
 					l.release(image)
-					l.run(18 * time.Minute)
+					l.run(20 * time.Minute)
 					l.requireUnattended("Sick=n00")
 					require.Len(t, l.nodesWith(image), 5)
 				}

@@ -15,6 +15,7 @@
 //
 // An [Attempt] adds memory to a policy. A node is reached if the attempt can be the cause of a problem there, and then counts
 // for every limit. [Totals.Advance] computes the next [Record], and [Totals.Account] says how far the attempt is. In the code,
-// reach.go reads a node, step.go limits its step, and facts.go counts it. analysis.go reads verdicts, and pull.go, gate.go
-// and patched.go read the progress of a [Method].
+// reach.go reads a node, step.go limits its step, and facts.go counts it. blame.go says whether the node is evidence for or
+// against the template, with the help of sick.go, tolerate.go and overdue.go. choice.go chooses canaries. analysis.go reads
+// verdicts, and pull.go, gate.go and patched.go read the progress of a [Method].
 package rollout
