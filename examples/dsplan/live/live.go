@@ -1,5 +1,4 @@
 // Package live runs the commands of dsplan on objects that the caller reads from a cluster. It serves kubectl-dsplan.
-// Its API can change in any version.
 package live
 
 import (
