@@ -17,11 +17,11 @@ import (
 // line. After the package, a line has one of these:
 //
 //   - "json", a field and its key, as in plans, snapshots, reports and policies.
-//   - "const", an exported constant and its text, such as an annotation, a condition or a reason.
+//   - "const", an exported constant and its value, such as an annotation, a condition or a reason.
 //   - "text", and a word of the output that has no exported constant.
 func TestReleased(t *testing.T) {
 	found := map[string]bool{}
-	for _, s := range load(t, root, "./backoff", "./expectations", "./placement/...", "./rollout/...", "./daemonset/...", "./clusterapi") {
+	for _, s := range load(t, root, "./backoff", "./expectations", "./placement/...", "./rollout/...", "./daemonset/...", "./clusterapi/...") {
 		for _, name := range visibleNames(s) {
 			found[strings.TrimPrefix(s.path, module+"/")+" "+name] = true
 		}

@@ -1,0 +1,133 @@
+package main_test
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"os/exec"
+	"path"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	drain "github.com/daemonplan/daemonplan/examples/drain"
+)
+
+// programVariable makes the test binary run the program instead of the tests.
+const programVariable = "DAEMONPLAN_TEST_DRAIN"
+
+func TestMain(m *testing.M) {
+	if os.Getenv(programVariable) != "" {
+		drain.Main()
+		return
+	}
+	m.Run()
+}
+
+// program returns the command for the program, with a kubeconfig for the handler. The program ends after a minute at the latest.
+func program(t *testing.T, handler http.Handler, args string) *exec.Cmd {
+	t.Helper()
+	server := httptest.NewServer(handler)
+	t.Cleanup(server.Close)
+	config := filepath.Join(t.TempDir(), "config")
+	require.NoError(t, os.WriteFile(config, fmt.Appendf(nil,
+		"clusters: [{name: c, cluster: {server: %q}}]\ncontexts: [{name: c, context: {cluster: c}}]\ncurrent-context: c", server.URL), 0o600))
+	self, err := os.Executable()
+	require.NoError(t, err)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	t.Cleanup(cancel)
+	cmd := exec.CommandContext(ctx, self, strings.Fields(args)...)
+	cmd.Env = append(os.Environ(), programVariable+"=1", "KUBECONFIG="+config)
+	return cmd
+}
+
+// TestReleasedExitStatuses contains exit statuses that scripts depend on. Never remove or change an entry.
+func TestReleasedExitStatuses(t *testing.T) {
+	for _, args := range []string{"", "storage driver", "storage driver no/label/key", "storage driver example.com/drained more"} {
+		cmd := program(t, http.NotFoundHandler(), args)
+		out, _ := cmd.CombinedOutput()
+		assert.Equal(t, 1, cmd.ProcessState.ExitCode(), args)
+		assert.Contains(t, string(out), "usage: drain NAMESPACE DAEMONSET GATE", args)
+	}
+}
+
+// releasedCluster serves a node in each state that commit 1883398 stores, and sends each patch to the channel.
+func releasedCluster(t *testing.T, patches chan<- [2]string) http.Handler {
+	t.Helper()
+	pod := func(node, token string) string {
+		return fmt.Sprintf(`{"metadata":{"labels":{"daemonplan.dev/update-request":%q},"ownerReferences":[{"uid":"u","controller":true}]},
+			"spec":{"nodeName":%q},"status":{"phase":"Running","conditions":[{"type":"Ready","status":"True"}]}}`, token, node)
+	}
+	cordoned := func(node, answer, annotations string) string {
+		return fmt.Sprintf(`{"metadata":{"name":%q,"resourceVersion":"1","labels":{"example.com/drained":%q},"annotations":{%s}},
+			"spec":{"unschedulable":true}}`, node, answer, annotations)
+	}
+	const token, mark = "6d4cf56db6-2-17", `"example.com/drained":"cordoned"`
+	mux := http.NewServeMux()
+	serve := func(pattern, body string) {
+		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
+			if r.Method == http.MethodPatch {
+				patch, err := io.ReadAll(r.Body)
+				assert.NoError(t, err)
+				select {
+				case patches <- [2]string{path.Base(r.URL.Path), string(patch)}:
+				case <-t.Context().Done():
+				}
+			}
+			if r.URL.Path == "/api/v1/pods" {
+				assert.Contains(t, r.FormValue("labelSelector"), "app.kubernetes.io/name!=daemonplan-drain", "the program must not evict itself")
+			}
+			w.Header().Set("Content-Type", "application/json")
+			fmt.Fprint(w, body)
+		})
+	}
+	list := func(items ...string) string { return `{"items":[` + strings.Join(items, ",") + `]}` }
+	serve("GET /apis/apps/v1/namespaces/storage/daemonsets/driver", `{"metadata":{"uid":"u"},"spec":{"selector":{"matchLabels":{"a":"b"}}}}`)
+	serve("GET /api/v1/namespaces/storage/pods", list(pod("requested", token), pod("empty", token), pod("updated", ""), pod("earlier-cordon", "")))
+	serve("GET /api/v1/nodes", list(`{"metadata":{"name":"requested","resourceVersion":"1"}}`,
+		cordoned("empty", "working", mark), cordoned("updated", token, mark), cordoned("earlier-cordon", token, "")))
+	serve("GET /api/v1/pods", list())
+	serve("PATCH /api/v1/nodes/", "{}")
+	return mux
+}
+
+// TestReleasedNodes contains the arguments, and the labels and annotations that nodes store. Never remove or change an entry.
+func TestReleasedNodes(t *testing.T) {
+	patch := func(label, annotation string, cordon bool) string {
+		return fmt.Sprintf(`{"metadata":{"resourceVersion":"1","labels":{"example.com/drained":%s},"annotations":{"example.com/drained":%s}},
+			"spec":{"unschedulable":%t}}`, label, annotation, cordon)
+	}
+	want := map[string]string{
+		"requested":      patch(`"working"`, `"cordoned"`, true),
+		"empty":          patch(`"6d4cf56db6-2-17"`, `"cordoned"`, true),
+		"updated":        patch("null", "null", false),
+		"earlier-cordon": patch("null", "null", true),
+	}
+	patches, ended := make(chan [2]string), make(chan struct{})
+	cmd := program(t, releasedCluster(t, patches), "storage driver example.com/drained")
+	var out []byte
+	go func() {
+		defer close(ended)
+		out, _ = cmd.CombinedOutput() // the program runs until it is killed
+	}()
+	t.Cleanup(func() { <-ended })
+	got := map[string]string{}
+	for range want {
+		select {
+		case p := <-patches:
+			got[p[0]] = p[1]
+		case <-ended:
+			t.Fatalf("the program has ended after the patches %v: %s", got, out)
+		}
+	}
+	for node, patch := range want {
+		assert.JSONEq(t, patch, got[node], node)
+	}
+}
