@@ -1,0 +1,54 @@
+package rollout_test
+
+import (
+	"encoding/json"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"k8s.io/apimachinery/pkg/util/intstr"
+
+	"github.com/daemonplan/daemonplan/rollout"
+)
+
+// releasedRecord has all fields, exactly as commit 1883398 writes them. Clusters store such records, so never change it.
+const releasedRecord = `{"version":1,"attempt":7,"started":"2026-03-10T12:00:00Z","stable":"6d4cf56db6","previous":"59b8c7f9d4",` +
+	`"stages":"YxMmgYan","passed":1,"opened":"2026-03-10T12:10:00Z","chosen":["3EyGAeyM","30yGAfGl"],"failed":["30yGAfGl"],` +
+	`"early":["3kyGAe_y"],"awaited":{"d":"2026-03-10T12:20:00Z","e":"2026-03-10T12:30:00Z"},"lastAwaited":"2026-03-10T12:30:00Z",` +
+	`"staleApproval":true,"keepStable":true}`
+
+// TestReleasedRecord continues an attempt from releasedRecord. It compares single fields, because Record can get more of them.
+func TestReleasedRecord(t *testing.T) {
+	stored, err := rollout.ParseRecord([]byte(releasedRecord))
+	require.NoError(t, err)
+	attempt := rollout.Attempt{Rules: rollout.Rules{
+		KeepStable: true, Stages: []*rollout.Stage{{Nodes: intstr.FromInt32(2)}, {Nodes: intstr.FromString("50%")}},
+	}}
+	attempt.Resume(stored)
+
+	r := attempt.Record
+	at := func(minute int) time.Time { return time.Date(2026, 3, 10, 12, minute, 0, 0, time.UTC) }
+	assert.Equal(t, 1, r.Version)
+	assert.Equal(t, int64(7), r.Attempt)
+	assert.Equal(t, at(0), r.Started)
+	assert.Equal(t, "6d4cf56db6", r.Stable)
+	assert.Equal(t, "59b8c7f9d4", r.Previous)
+	assert.Equal(t, stored.Stages, r.Stages, "the same stages have the same digest")
+	assert.Equal(t, 1, r.Passed)
+	assert.Equal(t, at(10), r.Opened)
+	assert.Equal(t, []rollout.Digest{rollout.DigestOf("a"), rollout.DigestOf("b")}, r.Chosen)
+	assert.Equal(t, []rollout.Digest{rollout.DigestOf("b")}, r.Failed)
+	assert.Equal(t, []rollout.Digest{rollout.DigestOf("c")}, r.Early)
+	assert.Equal(t, map[string]time.Time{"d": at(20), "e": at(30)}, r.Awaited)
+	assert.Equal(t, at(30), r.LastAwaited)
+	assert.True(t, r.StaleApproval)
+	assert.True(t, r.KeepStable)
+
+	text, err := json.Marshal(r)
+	require.NoError(t, err)
+	var released, written map[string]any
+	require.NoError(t, json.Unmarshal([]byte(releasedRecord), &released))
+	require.NoError(t, json.Unmarshal(text, &written))
+	assert.Subset(t, written, released, "the next write keeps every key and its value")
+}
