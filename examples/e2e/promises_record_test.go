@@ -56,7 +56,7 @@ func badRecord(record, problem string) func(policyFixture) {
 	}
 }
 
-// TestSteerOldRole runs examples/steer with the role of the release, which cannot write the record.
+// TestSteerOldRole runs examples/steer with the role of the first release, which cannot write the record.
 func TestSteerOldRole(t *testing.T) {
 	plane := sharedPlane(t)
 	_, err := plane.Kubectl(t.Context(), "apply", "-f", "testdata/released-steer-role.yaml")

@@ -1,26 +1,46 @@
 package e2e_test
 
 import (
+	"encoding/json"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 
+	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
+	"github.com/daemonplan/daemonplan/rollout"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/daemonplan/daemonplan/examples/e2e/controlplane"
 )
 
-// releasedCommit is the release from which users upgrade.
-const releasedCommit = "d736b10"
+// release is a commit from which users upgrade, with the scenarios that its programs can start.
+type release struct {
+	commit            string
+	steer, controller []migrationScenario
+}
 
-// TestProgramUpgrade starts canaries with the released programs, and ends them with the present ones.
+func releases() []release {
+	return []release{
+		{"d736b10", releasedSteerScenarios(), releasedControllerScenarios()},
+		{"1883398", releasedRecordScenarios(appsv1.OnDeleteDaemonSetStrategyType), releasedRecordScenarios(appsv1.RollingUpdateDaemonSetStrategyType)},
+	}
+}
+
+// TestProgramUpgrade starts canaries with the programs of each release, and ends them with the present ones.
 func TestProgramUpgrade(t *testing.T) {
-	released := buildReleased(t)
+	for _, r := range releases() {
+		t.Run(r.commit, r.upgrade)
+	}
+}
+
+func (r release) upgrade(t *testing.T) {
+	released := buildReleased(t, r.commit)
 	plane := sharedPlane(t)
 	upgrade := func(t *testing.T, process *controlplane.Process, program string, scenarios []migrationScenario) {
 		t.Helper()
@@ -34,25 +54,25 @@ func TestProgramUpgrade(t *testing.T) {
 		}}}, scenarios)
 	}
 	t.Run("steer", func(t *testing.T) {
-		controllers()[1].run(t, plane, launch{replica: "-released"})
+		controllers()[1].run(t, plane, launch{replica: "-" + r.commit})
 		process := steerProcess(t, plane)
-		upgrade(t, process, "steer", releasedSteerScenarios())
+		upgrade(t, process, "steer", r.steer)
 		require.NoError(t, process.Stop()) // releases the lease for the next test
 	})
 	t.Run("controller", func(t *testing.T) {
-		upgrade(t, controllers()[0].process(t, plane, launch{replica: "-released"}), "controller", releasedControllerScenarios())
+		upgrade(t, controllers()[0].process(t, plane, launch{replica: "-" + r.commit}), "controller", r.controller)
 	})
 }
 
-// buildReleased returns a folder with the programs steer and controller of the release.
-func buildReleased(t *testing.T) string {
+// buildReleased returns a folder with the programs steer and controller of a commit.
+func buildReleased(t *testing.T, commit string) string {
 	t.Helper()
 	if _, err := os.Stat("../../.git"); err != nil {
-		t.Skipf("the test builds commit %s, so it needs a git clone: %v", releasedCommit, err)
+		t.Skipf("the test builds commit %s, so it needs a git clone: %v", commit, err)
 	}
 	source, programs := t.TempDir(), t.TempDir()
 	archive := filepath.Join(source, "source.tar")
-	runIn(t, "../..", "git", "archive", "--output="+archive, releasedCommit)
+	runIn(t, "../..", "git", "archive", "--output="+archive, commit)
 	runIn(t, source, "tar", "-xf", archive)
 	t.Setenv("GOWORK", filepath.Join(source, "go.work"))
 	runIn(t, source, "go", "build", "-buildvcs=false", "-ldflags=-s -w", "-o", programs, "./examples/steer", "./examples/controller")
@@ -119,4 +139,82 @@ func releasedControllerScenarios() []migrationScenario {
 			s.requirePods("v1:4", 2)
 		}},
 	}
+}
+
+// releasedRecordScenarios returns the scenarios for a release whose programs write the record of a rollout.
+func releasedRecordScenarios(strategy appsv1.DaemonSetUpdateStrategyType) []migrationScenario {
+	install := func(f *fixture) policyFixture {
+		s := policyFixture{f, strategy}
+		s.install(manualCanary, wideBudget)
+		return s
+	}
+	approve := func(s policyFixture, migrate func(), replacements int) {
+		node, message := s.migrateCanary(migrate)
+		canary := s.pods()[node].UID
+		s.follow(message)
+		s.waitForPhase(steer.Complete)
+		s.requirePods("v2:4", replacements)
+		require.Equal(s.t, canary, s.pods()[node].UID, "the pod of the canary")
+	}
+	return []migrationScenario{
+		{"approved", func(f *fixture, migrate func()) { approve(install(f), migrate, 4) }},
+		{"undone", func(f *fixture, migrate func()) {
+			s := install(f)
+			s.migrateCanary(migrate)
+			s.rollout("undo") // the record names the stable revision, so the way back needs no approval
+			s.waitForPhase(steer.Complete)
+			s.requirePods("v1:4", 2)
+		}},
+		// Only the record shows that the approval is used up. A program that began a new record would update all nodes at once.
+		{"used-approval", func(f *fixture, migrate func()) {
+			s := install(f)
+			s.change(image("v2"))
+			s.follow(s.waitForPhase(steer.AwaitingApproval))
+			s.waitForPhase(steer.Complete)
+			s.rollout("undo")
+			s.waitForPhase(steer.Complete)
+			s.waitForVersions("v1:4")
+			approve(s, migrate, 12)
+		}},
+	}
+}
+
+// migrateCanary starts a canary with the image v2, and requires that the next program continues its record. It returns the
+// node of the canary, and the earlier program's message with the command for the approval.
+func (s policyFixture) migrateCanary(migrate func()) (node, message string) {
+	s.t.Helper()
+	s.change(image("v2"))
+	message = s.waitForPhase(steer.AwaitingApproval)
+	s.waitForStatus(oneUpdated())
+	s.waitUntilIdle()
+	var hash string
+	for name, pod := range s.pods() {
+		if strings.HasSuffix(pod.Spec.Containers[0].Image, ":v2") {
+			node, hash = name, pod.Labels[appsv1.ControllerRevisionHashLabelKey]
+		}
+	}
+	pods, before := s.uids(), s.storedRecord(hash)
+	digest, err := rollout.DigestOf(node).MarshalText()
+	require.NoError(s.t, err)
+	require.Equal(s.t, []any{string(digest)}, before["chosen"], "the record names the node of the canary")
+
+	migrate()
+	// The stored phase is older than the migration, so only a change of the phase shows that the next program has synced.
+	s.change(s.withPolicy("invalid: true"))
+	s.waitForPhase(steer.InvalidPolicy)
+	s.change(s.withPolicy(manualCanary))
+	s.waitForPhase(steer.AwaitingApproval)
+	s.waitUntilIdle()
+	require.Equal(s.t, pods, s.uids(), "pods before the approval")
+	require.Subset(s.t, s.storedRecord(hash), before, "the record can only get more keys")
+	return node, message
+}
+
+// storedRecord returns the keys and values in the record of a revision.
+func (s *fixture) storedRecord(hash string) (record map[string]any) {
+	s.t.Helper()
+	revision, err := s.client.AppsV1().ControllerRevisions(s.ns).Get(s.ctx, daemonSetName+"-"+hash, metav1.GetOptions{})
+	require.NoError(s.t, err)
+	require.NoError(s.t, json.Unmarshal([]byte(revision.Annotations[daemonset.RecordAnnotation]), &record), "the record of %s", revision.Name)
+	return record
 }
