@@ -126,6 +126,23 @@ func TestSingleInterruptionsAreNoFlapping(t *testing.T) {
 	l.requireUnattended("")
 }
 
+func TestOldPodTerminatesAfterOutage(t *testing.T) {
+	l := newTimeline(t, 4, 1, production)
+	l.release("v2")
+	l.run(10 * time.Second)
+	zone := []string{"n00", "n01"}
+	for _, node := range zone {
+		l.setNode(node, corev1.ConditionUnknown)
+	}
+	l.run(20 * time.Minute)
+	for _, node := range zone {
+		l.setNode(node, corev1.ConditionTrue)
+	}
+	l.sync()
+	l.run(20 * time.Minute)
+	l.requireUnattended("")
+}
+
 // newPools returns twelve nodes in the pools a, b, "" and that without a label.
 func newPools(t *testing.T, budget int, canary string) *timeline {
 	t.Helper()

@@ -35,18 +35,15 @@ func (s *nodeState) blocksReplacement(p Pod) bool {
 	return (!p.Updated || !s.attempt.IsWayBack()) && s.terminatesTooLong(&p)
 }
 
-// terminatesTooLong reports whether a terminating pod still exists a deadline after its grace period.
+// terminatesTooLong reports whether a terminating pod still exists a deadline after its grace period. A node that returns
+// from an outage gets a new deadline.
 func (s *nodeState) terminatesTooLong(p *Pod) bool {
-	return s.hasCome(p.Object.DeletionTimestamp.Add(s.deadline()))
+	return s.hasCome(later(p.Object.DeletionTimestamp.Time, s.readyChanged()).Add(s.deadline()))
 }
 
 // lastChange returns when the readiness of the node or of its updated pod last changed.
 func (s *nodeState) lastChange() time.Time {
-	changed := ReadyChanged(s.updated.Object)
-	if ready := readyCondition(s.Object); ready != nil {
-		return later(changed, ready.LastTransitionTime.Time)
-	}
-	return changed
+	return later(ReadyChanged(s.updated.Object), s.readyChanged())
 }
 
 // waitsForSteadyPod reports whether the update waits until the updated pod is available, or has baked in the open stage.
@@ -68,15 +65,11 @@ func (s *nodeState) hasRecovered() bool {
 	if !s.reached || !s.works() || !s.waitsForSteadyPod() || s.isExcused() {
 		return false
 	}
-	recovered, updated := s.lastChange(), UpdatedAt(s.updated.Object)
+	recovered := s.lastChange()
 	if s.updated.Health == NotReady {
-		ready := readyCondition(s.Object)
-		if ready == nil {
-			return false
-		}
-		recovered = ready.LastTransitionTime.Time
+		recovered = s.readyChanged()
 	}
-	age := recovered.Sub(updated)
+	age := recovered.Sub(UpdatedAt(s.updated.Object))
 	return age > s.deadline() && (!s.attempt.IsWayBack() || age/3 < s.deadline())
 }
 

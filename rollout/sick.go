@@ -35,10 +35,7 @@ func (s *nodeState) failsOnReadyNode(p *Pod) bool {
 		return s.hasJustCrashed(p)
 	}
 	brokenAt := BrokenAt(p.Object, s.deadline())
-	if ready := readyCondition(s.Object); ready != nil && !brokenAt.IsZero() {
-		brokenAt = later(brokenAt, ready.LastTransitionTime.Add(s.deadline()))
-	}
-	return s.hasCome(brokenAt)
+	return brokenAt.IsZero() || s.hasCome(later(brokenAt, s.readyChanged().Add(s.deadline())))
 }
 
 // hasJustCrashed reports whether a pod has restarted twice, and has not been ready for a deadline since.
