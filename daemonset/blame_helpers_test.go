@@ -42,7 +42,7 @@ type timeline struct {
 	now     time.Time
 	serial  int
 
-	status   func(*corev1.Pod) string // "ready", "crash", "unready", "pending" or a reason to wait
+	status   func(*corev1.Pod) string // "ready", "crash", "unready", "pending" or a reason to wait with its message
 	stuck    string                   // the node whose pods never terminate
 	plan     daemonset.Plan           // the last one
 	stalled  []string                 // the messages of all stalled plans
@@ -212,7 +212,8 @@ func (l *timeline) runContainer(p *corev1.Pod) {
 	case "crash":
 		c.RestartCount, c.State = min(c.RestartCount+3, 9), corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "CrashLoopBackOff"}}
 	default:
-		c.State = corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: status}}
+		reason, message, _ := strings.Cut(status, ": ")
+		c.State = corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: reason, Message: message}}
 	}
 	p.Status.Phase, p.Status.ContainerStatuses = corev1.PodRunning, []corev1.ContainerStatus{c}
 	l.setReady(p, ready)
