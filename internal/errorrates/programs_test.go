@@ -1,0 +1,164 @@
+package errorrates_test
+
+import (
+	"context"
+	"slices"
+
+	"github.com/stretchr/testify/require"
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/intstr"
+
+	"github.com/daemonplan/daemonplan/clusterapi"
+	"github.com/daemonplan/daemonplan/clusterapi/fake"
+	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/steer"
+	"github.com/daemonplan/daemonplan/internal/ptr"
+	"github.com/daemonplan/daemonplan/rollout/policy"
+)
+
+// rule says how the DaemonSet updates. It always has minReadySeconds 60 and maxUnavailable 10%.
+type rule struct {
+	name    string
+	policy  string // empty means an update as in Kubernetes
+	steered bool
+}
+
+const afterCanary = "bakeTime: 10m, skipDownNodes: true, maxFailed: {pods: 1, deadline: 5m, rollback: true}"
+
+var (
+	noPolicy    = rule{name: "none"}
+	recommended = rule{name: "policy", policy: "{canary: {nodes: 1}, " + afterCanary + "}"}
+	steered     = rule{name: "steered", policy: recommended.policy, steered: true}
+	perPool     = rule{name: "per-pool", policy: "{canary: {nodes: 1, perLabel: " + poolLabel + "}, " + afterCanary + "}"}
+)
+
+var key = types.NamespacedName{Namespace: "default", Name: "agent"}
+
+func (t *trial) newDaemonSet() *appsv1.DaemonSet {
+	labels := map[string]string{"app": key.Name}
+	ds := &appsv1.DaemonSet{
+		ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name},
+		Spec: appsv1.DaemonSetSpec{
+			Selector: &metav1.LabelSelector{MatchLabels: labels},
+			Template: corev1.PodTemplateSpec{
+				ObjectMeta: metav1.ObjectMeta{Labels: labels},
+				Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: key.Name, Image: oldImage}}},
+			},
+			MinReadySeconds: 60,
+			UpdateStrategy: appsv1.DaemonSetUpdateStrategy{
+				Type:          appsv1.RollingUpdateDaemonSetStrategyType,
+				RollingUpdate: &appsv1.RollingUpdateDaemonSet{MaxUnavailable: ptr.To(intstr.FromString("10%"))},
+			},
+		},
+	}
+	if t.toleratesAll {
+		ds.Spec.Template.Spec.Tolerations = []corev1.Toleration{{Operator: corev1.TolerationOpExists}}
+	}
+	if t.rule.policy != "" {
+		ds.Annotations = map[string]string{policy.Annotation: t.rule.policy}
+	}
+	if t.rule.steered {
+		ds.Spec.UpdateStrategy.Type = appsv1.OnDeleteDaemonSetStrategyType
+	}
+	return ds
+}
+
+// programs contains the Drivers of a trial. They share a client, because no cache is stale.
+type programs struct {
+	client   *fake.Client
+	runners  []*clusterapi.Runner
+	handlers []fake.Handlers
+}
+
+// syncFunc is a clusterapi.Syncer.
+type syncFunc func(context.Context, types.NamespacedName) (clusterapi.Result, error)
+
+func (f syncFunc) Sync(ctx context.Context, key types.NamespacedName) (clusterapi.Result, error) {
+	return f(ctx, key)
+}
+
+// startPrograms starts the controller, and the program that steers if the rule needs it.
+func (t *trial) startPrograms() {
+	options := daemonset.Options{Policy: policy.FromAnnotation(policy.Annotation)}
+	if !t.rule.steered {
+		controller := t.newDriver(clusterapi.Config{Options: options, Conditions: true})
+		t.start(controller, controller.Sync)
+		return
+	}
+	steering := steer.Options{Plan: options, Record: true}
+	controller, steerer := t.newDriver(clusterapi.Config{}), t.newDriver(clusterapi.Config{Options: steering.PlanOptions()})
+	t.start(controller, controller.Sync)
+	t.start(steerer, func(ctx context.Context, key types.NamespacedName) (clusterapi.Result, error) {
+		return steerer.SyncWith(ctx, key, func(o *clusterapi.Observation) (daemonset.Plan, error) {
+			plan, err := steerer.Plan(o)
+			if err != nil {
+				return plan, err
+			}
+			decision := steer.Decide(o.DaemonSet(), plan, o.Now(), steering)
+			t.writeConditions(o, decision.Conditions)
+			return decision.Plan, nil
+		})
+	})
+}
+
+func (t *trial) newDriver(c clusterapi.Config) *clusterapi.Driver {
+	c.API, c.Now, c.Incremental, c.NoPodEvents, c.Parallelism = t.client, t.cluster.Now, true, true, 1
+	driver, err := clusterapi.NewDriver(c)
+	require.NoError(t.tb, err)
+	return driver
+}
+
+func (t *trial) start(driver *clusterapi.Driver, sync syncFunc) {
+	runner, err := clusterapi.NewRunner(sync, clusterapi.RunnerOptions{Now: t.cluster.Now, OnSync: func(r clusterapi.SyncRecord) {
+		require.NoError(t.tb, r.Err, "seed %d", t.seed)
+		t.deliver()
+	}})
+	require.NoError(t.tb, err)
+	mapper := driver.NewEventMapper()
+	t.runners = append(t.runners, runner)
+	t.handlers = append(t.handlers, fake.Handlers{
+		DaemonSet: func(old, ds *appsv1.DaemonSet) { runner.Add(mapper.DaemonSet(old, ds)...) },
+		Pod:       func(old, pod *corev1.Pod) { runner.Add(mapper.Pod(old, pod)...) },
+		Revision:  func(old, revision *appsv1.ControllerRevision) { runner.Add(mapper.Revision(old, revision)...) },
+		Node:      func(old, node *corev1.Node) { runner.Add(mapper.Node(old, node)...) },
+	})
+}
+
+func (t *trial) writeConditions(o *clusterapi.Observation, conditions []appsv1.DaemonSetCondition) {
+	if len(conditions) == 0 {
+		return
+	}
+	ds := o.DaemonSet().DeepCopy()
+	for _, c := range conditions {
+		sameType := func(old appsv1.DaemonSetCondition) bool { return old.Type == c.Type }
+		ds.Status.Conditions = append(slices.DeleteFunc(ds.Status.Conditions, sameType), c)
+	}
+	stored, err := fake.UpdateStatus(t.cluster, ds)
+	require.NoError(t.tb, err)
+	o.ExpectUpdate(stored)
+}
+
+// deliver passes all new events to the nodes and the programs.
+func (t *trial) deliver() {
+	for _, event := range t.client.Events() {
+		for _, h := range t.handlers {
+			h.Handle(event)
+		}
+	}
+}
+
+// sync runs the programs until none has work.
+func (t *trial) sync() {
+	t.deliver()
+	for busy := true; busy; {
+		busy = false
+		for _, runner := range t.runners {
+			syncs, err := runner.RunUntilIdle(t.tb.Context())
+			require.NoError(t.tb, err)
+			busy = busy || syncs > 0
+		}
+	}
+}

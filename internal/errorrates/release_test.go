@@ -1,0 +1,63 @@
+package errorrates_test
+
+import "time"
+
+const (
+	oldImage = "registry.example/agent:old"
+	newImage = "registry.example/agent:new"
+)
+
+// release says what the new image does. Only the nodes know it.
+type release struct {
+	name             string
+	breaks           func(*node) bool // nil for a good release
+	earliest, latest time.Duration    // how long a container runs first; a trial draws one time for all nodes
+	killsNode        bool             // otherwise the container crashes
+}
+
+var (
+	good      = release{name: "good"}
+	crash     = release{name: "crash", breaks: everyNode}
+	lateCrash = release{name: "late-crash", breaks: everyNode, earliest: 2 * time.Minute, latest: 8 * time.Minute}
+	killsNode = release{name: "kills-node", breaks: everyNode, earliest: 10 * time.Second, latest: 3 * time.Minute, killsNode: true}
+	onePool   = release{name: "one-pool", breaks: func(n *node) bool { return n.slot%pools == 0 }}
+	fewNodes  = release{name: "few-nodes", breaks: func(n *node) bool { return n.unlucky }}
+
+	releases = []release{good, crash, lateCrash, killsNode, onePool, fewNodes}
+)
+
+// unluckyShare is the probability that fewNodes breaks a node.
+const unluckyShare = 0.05
+
+func everyNode(*node) bool { return true }
+
+func (r release) isGood() bool { return r.breaks == nil }
+
+// ensureUnluckyNode lets fewNodes break at least one working node, because the release would otherwise be good.
+func (t *trial) ensureUnluckyNode() {
+	var last *node
+	for _, n := range t.nodes {
+		if n.works() && !n.latent {
+			if last = n; n.unlucky {
+				return
+			}
+		}
+	}
+	if last != nil {
+		last.unlucky = true
+	}
+}
+
+// strike lets the bad release take effect on a node. An autoscaler replaces a killed node after some minutes.
+func (n *node) strike() {
+	if !n.harmed {
+		n.harmed = true
+		n.harm++
+		n.logf("%s: harmed", n.name)
+	}
+	if !n.release.killsNode {
+		n.crash()
+	} else if n.loseContact() {
+		n.after(n.dice.between(3*time.Minute, 20*time.Minute), n.replace)
+	}
+}

@@ -1,0 +1,88 @@
+package errorrates_test
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+)
+
+// The endings of a release. A stalled release has the reason of the condition after the prefix.
+const (
+	complete      = "complete"
+	falseComplete = "complete with old pods"
+	rolledBack    = "rolled back"
+	stuck         = "stuck"
+	neverComplete = "updated but never complete"
+	stalledPrefix = "stalled with "
+)
+
+// result is the outcome of a trial.
+type result struct {
+	ending   string // the first one
+	duration time.Duration
+	correct  bool // a good release has finished, or a bad one was stopped
+	harm     int  // number of harmed nodes
+	noise    map[string]int
+}
+
+// evaluate follows the release to its ending.
+func (t *trial) evaluate() {
+	for ; t.ending == ""; t.ending = t.currentEnding() {
+		t.advance(step)
+	}
+	t.duration, t.correct = t.now-t.released, t.ending == complete
+	t.logf("%s", t.ending)
+	if !t.release.isGood() {
+		t.runFor(aftermath)
+		t.correct = t.isRolledBack() || t.oldImageRemains()
+	}
+}
+
+// currentEnding returns an empty string while the release continues.
+func (t *trial) currentEnding() string {
+	stalled := condition(t.ds, "Stalled")
+	idle := t.now-t.lastProgress > time.Hour || t.now-t.released > longestTrial
+	switch {
+	case t.isRolledBack():
+		return rolledBack
+	case stalled.Status == corev1.ConditionTrue:
+		return stalledPrefix + stalled.Reason
+	case t.reportsEnd() && t.oldImageRemains():
+		return falseComplete
+	case t.reportsEnd():
+		return complete
+	case idle && t.oldImageRemains():
+		return stuck
+	case idle:
+		return neverComplete
+	}
+	return ""
+}
+
+func (t *trial) isRolledBack() bool { return t.ds.Spec.Template.Spec.Containers[0].Image == oldImage }
+
+func (t *trial) oldImageRemains() bool {
+	return slices.ContainsFunc(t.nodes, func(n *node) bool { return n.works() && n.daemon != nil && n.daemon.image == oldImage })
+}
+
+// reportsEnd reports whether a pipeline that waits for the release would now continue.
+func (t *trial) reportsEnd() bool {
+	if t.rule.policy != "" {
+		c := condition(t.ds, "RolledOut")
+		return c.Status == corev1.ConditionTrue && c.Reason == fmt.Sprint("Generation", t.ds.Generation)
+	}
+	s := t.ds.Status
+	return s.ObservedGeneration == t.ds.Generation && min(s.UpdatedNumberScheduled, s.NumberAvailable) >= s.DesiredNumberScheduled
+}
+
+func condition(ds *appsv1.DaemonSet, name appsv1.DaemonSetConditionType) appsv1.DaemonSetCondition {
+	for _, c := range ds.Status.Conditions {
+		if c.Type == name {
+			return c
+		}
+	}
+	return appsv1.DaemonSetCondition{}
+}
