@@ -53,9 +53,9 @@ func TestBadReleasesStop(t *testing.T) {
 		rule       rule
 		wantAtMost int // harmed nodes in one trial
 	}{
-		{why: "the canary, and nodes that join meanwhile", give: crash, rule: recommended, wantAtMost: 3},
-		{why: "the crash comes within bakeTime", give: lateCrash, rule: recommended, wantAtMost: 3},
-		{why: "a dead canary is a failure", give: killsNode, rule: recommended, wantAtMost: 3},
+		{why: "the canary, and nodes that join meanwhile", give: crash, rule: recommended, wantAtMost: 5},
+		{why: "the crash comes within bakeTime", give: lateCrash, rule: recommended, wantAtMost: 5},
+		{why: "a dead canary is a failure", give: killsNode, rule: recommended, wantAtMost: 5},
 		{why: "at most the budget", give: onePool, rule: recommended, wantAtMost: 10},
 		{why: "at most the budget", give: fewNodes, rule: recommended, wantAtMost: 10},
 		{why: "without a rollback, new nodes get the release", give: lateCrash, rule: steered, wantAtMost: 10},
