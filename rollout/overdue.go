@@ -30,9 +30,10 @@ func (s *nodeState) readOverdue() {
 // isOverdue reports whether the update waits for an overdue node.
 func (s *nodeState) isOverdue() bool { return s.overdue != "" && !s.isExcused() }
 
-// blocksReplacement reports whether the update waits for a pod that does not terminate.
+// blocksReplacement reports whether the update waits for a pod that does not terminate. An eviction of a stable pod is no part of
+// an update, but an undo must replace the pod that the undone attempt has deleted.
 func (s *nodeState) blocksReplacement(p Pod) bool {
-	return (!p.Updated || !s.attempt.IsWayBack()) && s.terminatesTooLong(&p)
+	return (!p.Updated || !s.attempt.IsWayBack() || p.deletedAt().Before(s.attempt.Record.Started)) && s.terminatesTooLong(&p)
 }
 
 // terminatesTooLong reports whether a terminating pod still exists a deadline after its grace period. A node that returns
