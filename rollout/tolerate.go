@@ -77,6 +77,7 @@ func (s *nodeState) addToleranceFacts(f *facts) {
 	listed, untouched := inSet(s.attempt.Record.Tolerated, s.digest), s.Object != nil && !s.isTouched()
 	f.set(isTolerable, s.isTolerable())
 	f.set(isTolerated, listed && s.blame.side != inFavor)
+	f.set(isSickTolerated, listed && s.blame.why == Sick)
 	f.set(worksAgain, listed && s.blame.side == inFavor)
 	f.set(yieldsGate, s.yieldsGate())
 	f.set(isUntouched, untouched)
