@@ -213,7 +213,7 @@ func TestTooManyPoolsChooseNoNode(t *testing.T) {
 	v2.Annotations = map[string]string{policy.Annotation: "canary: {nodes: 1, perLabel: host}"}
 	s := plantest.Snapshot(v2, v1, v2)
 	old := plantest.Pod(v1, "a")
-	for i := range rollout.MaxPools + 1 {
+	for i := range 1001 {
 		node, pod := plantest.Node(fmt.Sprint("n", i)), *old
 		node.Labels, pod.Name, pod.Spec.NodeName = map[string]string{"host": node.Name}, node.Name, node.Name
 		s.Objects.Nodes, s.Objects.Pods = append(s.Objects.Nodes, node), append(s.Objects.Pods, &pod)
@@ -221,5 +221,5 @@ func TestTooManyPoolsChooseNoNode(t *testing.T) {
 	plan, err := daemonset.Compute(s, daemonset.Options{Policy: policy.FromAnnotation(policy.Annotation)})
 	require.NoError(t, err)
 	require.Empty(t, plan.Deletes)
-	require.Contains(t, plan.Rollout.String(), "NoCanaryNodes: The label of canary.perLabel has more than 1000 values")
+	require.Contains(t, plan.Rollout.String(), "NoCanaryNodes: The label of canary.perLabel has too many values")
 }

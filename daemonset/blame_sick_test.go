@@ -182,6 +182,53 @@ func TestUndoBesideNodeThatCausedIt(t *testing.T) {
 	}
 }
 
+func TestVictimsOfUndoneReleaseAreNotSick(t *testing.T) {
+	l := newTimeline(t, 8, 4, "maxFailed: {pods: 1, deadline: 5m}, tolerateFailed: 0")
+	l.crashOn(func(node, image string) bool { return image == "v2" && node != "n00" })
+	l.release("v2")
+	l.run(2 * time.Minute)
+	l.status = func(p *corev1.Pod) string { // the undo works on n00 first
+		return map[bool]string{true: "ready", false: "unready"}[p.Spec.NodeName == "n00" || p.Spec.NodeName > "n03"]
+	}
+	l.release("v1")
+	l.run(2 * time.Minute)
+	l.crashOn(func(node, image string) bool { return image == "v2" && node != "n00" })
+	l.release("v2")
+	l.run(10 * time.Minute)
+	l.requirePhase("TooManyFailed")
+	require.Empty(t, l.plan.Rollout.LeftOut)
+}
+
+func TestRestartsOfBootsMakeNoNodeSick(t *testing.T) {
+	l := newTimeline(t, 4, 1, production)
+	for name := range l.nodes {
+		l.setNode(name, corev1.ConditionUnknown)
+	}
+	l.run(time.Minute)
+	for name := range l.nodes {
+		l.setNode(name, corev1.ConditionTrue)
+		l.podsOn(name)[0].Status.ContainerStatuses[0].RestartCount = 3
+	}
+	l.sync()
+	l.run(time.Minute)
+	l.crashOn(func(_, image string) bool { return image == "v2" })
+	l.release("v2")
+	l.runUntil("v2", 1)
+	l.run(5 * time.Minute)
+	require.True(t, l.rollback)
+}
+
+func TestFlappingMemberIsTolerated(t *testing.T) {
+	l := newTimeline(t, 8, 1, "steps: [1, 3], bakeTime: 10m, tolerateFailed: 1")
+	l.release("v2")
+	for range 20 {
+		l.statusOn("n01", "unready", 20*time.Second)
+		l.run(2 * time.Minute)
+	}
+	require.Empty(t, l.stalled)
+	require.Len(t, l.nodesWith("v2"), 8)
+}
+
 func TestSickNodeGoesLastBehindGate(t *testing.T) {
 	for _, stages := range []string{"canary: {nodes: 1}", "waves: [{first: a}]"} {
 		l := newTimeline(t, 5, 1, stages+", gate: drained, tolerateFailed: 0, "+rollsBack)

@@ -52,8 +52,8 @@ func (s *nodeState) isWithoutPod() bool {
 	return len(s.Pods) == 0 && s.expectsPod() && (!s.Missing || s.turn && s.Role == Unchanged)
 }
 
-// isPodOverdue reports whether the node has waited for the creation of its pod for a deadline.
-func (s *nodeState) isPodOverdue() bool {
+// isCreateLate reports whether the node has waited for the creation of its pod for a deadline.
+func (s *nodeState) isCreateLate() bool {
 	r, deadline := &s.attempt.Record, s.attempt.Rules.deadline()
 	since, ok := r.Awaited[s.Name]
 	if !ok && s.isWithoutPod() {

@@ -10,8 +10,8 @@ import (
 
 // This file chooses the members of stages without a selector.
 
-// MaxPools is the most values of Stage.PerLabel. With more, the stage chooses no node, because the record would be too large.
-const MaxPools = 1000
+// maxPools is the most values of Stage.PerLabel. With more, the stage chooses no node, because the record would be too large.
+const maxPools = 1000
 
 // pool contains the nodes from which the open stage chooses its number of members. Without Stage.PerLabel, these are all nodes.
 type pool struct {
@@ -27,7 +27,7 @@ func (t *Totals) poolsOf(a *Attempt) iter.Seq[pool] {
 		switch stage := a.openStage(); {
 		case stage.PerLabel == "":
 			yield(pool{nodes: t.nodes, size: stage.size(t.progress.Desired), chosen: len(a.Record.Chosen)})
-		case len(t.pools) <= MaxPools:
+		case len(t.pools) <= maxPools:
 			for id, nodes := range t.pools {
 				if !yield(pool{id, *nodes, stage.size(nodes[isDesired]), len(a.Record.Pools[id])}) {
 					return
@@ -46,7 +46,8 @@ func (p pool) sickChoicesLeft() int {
 	return 2*min(p.size, largest) - p.chosen
 }
 
-// choicesLeft is sickChoicesLeft for working nodes. A sick member that still fails has not been harmed, and does not count.
+// choicesLeft returns how many more working nodes the pool can choose. Sick members that still fail do not count, because the
+// update has not harmed them.
 func (p pool) choicesLeft() int { return p.sickChoicesLeft() + p.nodes[isSickMember] }
 
 // hasOnlySickLeft reports whether the pool has tried enough sick nodes, and has no other node to choose.
@@ -153,8 +154,8 @@ func (a *advance) noteBaked() {
 
 // forgetBaked forgets removed members that had baked, so that other nodes can take their place.
 func (a *advance) forgetBaked() {
-	if r := &a.next; a.nodes[hasBaked] < len(r.Baked) {
-		present := digestsOf(a.with(hasBaked))
+	if r := &a.next; a.nodes[inBaked] < len(r.Baked) {
+		present := digestsOf(a.with(inBaked))
 		a.changeChosen(without(r.Baked, present), nil)
 		r.Baked = present
 	}
@@ -190,7 +191,7 @@ func (s *nodeState) addChoiceFacts(f *facts, stage *Stage) {
 // addBakeFacts needs the facts about members.
 func (s *nodeState) addBakeFacts(f *facts) {
 	listed, harmed := inSet(s.attempt.Record.Baked, s.digest), s.fails() || s.isExcused() || s.wentDownEarly()
-	f.set(hasBaked, listed)
+	f.set(inBaked, listed)
 	f.set(losesBake, listed && harmed)
 	f.set(bakedNewly, !listed && !harmed && f.has(isChosen) && (f.has(isBaked) || f.has(needsVerdict)))
 }

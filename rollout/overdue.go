@@ -60,9 +60,10 @@ func (s *nodeState) unsteadySince() (time.Time, bool) {
 	return since, ok && s.waitsForSteadyPod() && !UpdatedAt(s.updated.Object).After(since)
 }
 
-// hasRecovered reports whether the node or its updated pod has become ready again. Within the first deadline of a pod, that would
-// be an ordinary start. With a stable revision, only young pods count, so that a restart needs no write of the record.
-func (s *nodeState) hasRecovered() bool {
+// becameReadyAgain reports whether the node or its updated pod has become ready again. Within the first deadline of a pod, that would
+// be an ordinary start. On the way back, only pods younger than three deadlines count, so that a restart long after
+// the update needs no write of the record.
+func (s *nodeState) becameReadyAgain() bool {
 	if !s.reached || !s.works() || !s.waitsForSteadyPod() || s.isExcused() {
 		return false
 	}
@@ -71,14 +72,14 @@ func (s *nodeState) hasRecovered() bool {
 		recovered = s.readyChanged()
 	}
 	age := recovered.Sub(UpdatedAt(s.updated.Object))
-	return age > s.deadline() && (!s.attempt.IsWayBack() || age/3 < s.deadline())
+	return age > s.deadline() && (!s.attempt.IsWayBack() || age/3 < s.deadline()) // the division prevents an overflow
 }
 
 func (s *nodeState) addOverdueFacts(f *facts) {
 	_, listed := s.unsteadySince()
 	f.set(isOverdue, s.isOverdue())
 	f.set(isUnsteady, listed)
-	f.set(turnsUnsteady, !listed && s.hasRecovered())
+	f.set(turnsUnsteady, !listed && s.becameReadyAgain())
 }
 
 // noteUnsteady updates Record.Unsteady. A pod shows only its last change, so the record must remember an earlier one.

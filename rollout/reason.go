@@ -92,7 +92,8 @@ const (
 	PodBroken Reason = "PodBroken"
 	// PodNotCreated means that the node has waited for its updated pod for a deadline.
 	PodNotCreated Reason = "PodNotCreated"
-	// NodeLost means that the node went down after the update had reached it, and has been down for a deadline.
+	// NodeLost means that the node went down after the update had reached it, and has been down for a deadline. With an updated
+	// pod, the node fails. With only a terminating one, the phase is ProgressDeadlineExceeded.
 	NodeLost Reason = "NodeLost"
 	// StuckTerminating means that the pod still exists a deadline after its grace period, so the node gets no new one.
 	StuckTerminating Reason = "StuckTerminating"

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+
+	corev1 "k8s.io/api/core/v1"
 )
 
 // A node is sick if the daemon was broken there before the update touched it. The record must remember that, because the update
@@ -11,7 +13,7 @@ import (
 
 // readSick sets sick.
 func (s *nodeState) readSick() {
-	s.sick = s.showsSickness() || inSet(s.attempt.Record.Sick, s.digest) && !s.isHealed()
+	s.sick = s.showsSickness() || s.wasSick() && !s.isHealed()
 }
 
 // showsSickness reports whether a ready node has a problem with a pod that this attempt has not touched. Only a revision that has
@@ -29,19 +31,32 @@ func (s *nodeState) showsSickness() bool {
 	return slices.ContainsFunc(s.Pods, func(p Pod) bool { return p.deletedAt().Before(r.Started) && s.terminatesTooLong(&p) })
 }
 
-// failsOnReadyNode reports whether a pod is broken or crashes. A pod that was unready during an outage gets time to return.
+// failsOnReadyNode reports whether a pod is broken or crashes. After a boot or an outage, only errors of its containers count.
 func (s *nodeState) failsOnReadyNode(p *Pod) bool {
-	if p.Health != NotReady {
-		return s.hasJustCrashed(p)
+	_, cannotStart := containerProblems(p.Object)
+	switch {
+	case p.Health == NotReady && (cannotStart || p.Object.Status.Phase == corev1.PodFailed && !endedByShutdown(p.Object)):
+		return true
+	case p.Health == NotReady:
+		return s.hasCome(later(BrokenAt(p.Object, s.deadline()), s.readyChanged().Add(s.deadline())))
 	}
-	brokenAt := BrokenAt(p.Object, s.deadline())
-	return brokenAt.IsZero() || s.hasCome(later(brokenAt, s.readyChanged().Add(s.deadline())))
+	return s.hasJustCrashed(p)
 }
 
-// hasJustCrashed reports whether a pod has restarted twice, and has not been ready for a deadline since.
+// hasJustCrashed reports whether a pod has restarted twice, and has not been ready for a deadline since. A boot of the node
+// explains both.
 func (s *nodeState) hasJustCrashed(p *Pod) bool {
 	restarts, _ := containerProblems(p.Object)
-	return restarts > 1 && !s.hasCome(ReadyChanged(p.Object).Add(s.deadline()))
+	since := ReadyChanged(p.Object)
+	return restarts > 1 && !s.hasCome(since.Add(s.deadline())) && (s.wasSick() || !since.Before(s.readyChanged().Add(s.deadline())))
+}
+
+func (s *nodeState) wasSick() bool { return inSet(s.attempt.Record.Sick, s.digest) }
+
+// waitsForHealing reports whether the outdated pod of a sick node is ready again. If it keeps working, a failure of the updated pod
+// must count. The node therefore waits until it is healed, or its pod is broken again.
+func (s *nodeState) waitsForHealing() bool {
+	return (s.tolerates() || s.attempt.Rules.MaxFailed != nil) && s.sick && s.outdated != nil && s.outdated.Health != NotReady
 }
 
 // isHealed reports whether the daemon works on a sick node. An updated pod proves that only once its revision is stable, because
@@ -58,7 +73,7 @@ func (s *nodeState) isStillSick() bool {
 	switch p := s.updated; {
 	case !s.sick || s.isLost() || s.outage != nil && !s.reached:
 		return false
-	case s.overdue != "" || s.isPodOverdue():
+	case s.overdue != "" || s.isCreateLate():
 		return true
 	case p == nil:
 		return false
@@ -69,18 +84,18 @@ func (s *nodeState) isStillSick() bool {
 	}
 }
 
-// isSuspect reports whether the pod that an undo replaces was broken. The node is sick if the stable template fails there too,
-// although it starts on other nodes.
-func (s *nodeState) isSuspect() bool {
-	return !s.sick && s.attempt.IsWayBack() && (s.works() && s.broken || inSet(s.attempt.Record.Suspects, s.digest))
-}
-
 func (s *nodeState) addSickFacts(f *facts) {
 	f.set(isSick, s.sick)
-	f.set(isKnownSick, s.sick && inSet(s.attempt.Record.Sick, s.digest))
-	f.set(isStillSick, s.blame.why == Sick)
+	f.set(isKnownSick, s.sick && s.wasSick())
+	f.set(isExcusedAsSick, s.blame.why == Sick)
 	f.set(hasSickPod, s.blame.why == Sick || s.hasSickOldPod())
-	f.set(isSuspect, s.isSuspect())
+	if s.sick || !s.attempt.IsWayBack() {
+		return
+	}
+	listed := inSet(s.attempt.Record.Suspects, s.digest)
+	f.set(isNewSuspect, !listed && s.works() && s.broken)
+	f.set(staysSuspect, listed && s.blame.side != inFavor)
+	f.set(failsAgain, listed && s.blame == blame{against, PodBroken})
 }
 
 // hasSickOldPod reports whether a sick node is unavailable, and the update has not started there.
@@ -95,15 +110,15 @@ func (a *advance) noteSick() {
 	}
 }
 
-// noteSuspects updates Record.Suspects. The first pod of the undo that works makes them sick nodes.
+// noteSuspects updates Record.Suspects. A suspect is sick if the undo fails there too, although it works on another node.
 func (a *advance) noteSuspects() {
 	switch r := &a.next; {
-	case a.nodes[isSuspect] == 0:
-		r.Suspects = nil
-	case a.nodes[isProof] > 0 && len(r.Sick) < maxSick:
-		r.Sick, r.Suspects = sortedSet(slices.Concat(r.Sick, firstDigests(a.with(isSuspect), maxSick-len(r.Sick)))), nil
-	case len(r.Suspects) != min(a.nodes[isSuspect], maxListed):
-		r.Suspects = firstDigests(a.with(isSuspect), maxListed)
+	case a.nodes[failsAgain] > 0 && a.nodes[isProof] > 0 && len(r.Sick) < maxSick:
+		r.Sick = sortedSet(slices.Concat(r.Sick, firstDigests(a.with(failsAgain), maxSick-len(r.Sick))))
+	case a.nodes[staysSuspect] < len(r.Suspects):
+		r.Suspects = digestsOf(a.with(staysSuspect))
+	case a.nodes[isNewSuspect] > 0 && len(r.Suspects) < maxListed:
+		r.Suspects = sortedSet(slices.Concat(r.Suspects, firstDigests(a.with(isNewSuspect), maxListed-len(r.Suspects))))
 	}
 }
 

@@ -2,6 +2,7 @@ package rollout
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"time"
 
@@ -24,11 +25,11 @@ func (s *nodeState) isTolerated() bool {
 	return s.tolerates() && s.isTouched() && inSet(s.attempt.Record.Tolerated, s.digest)
 }
 
-// isTolerable reports whether Record.Tolerated can take the node. A canary and a verdict always count.
+// isTolerable reports whether Record.Tolerated can take the node. A canary, a verdict and a pull always count.
 func (s *nodeState) isTolerable() bool {
 	stage := s.attempt.openStage()
 	isCanary := stage != nil && stage.Canary && s.attempt.Record.Passed == 0 && s.belongsTo(stage)
-	return s.tolerates() && s.isTouched() && !isCanary && !s.refused && (s.fails() || s.isOverdue())
+	return s.tolerates() && s.isTouched() && !isCanary && !s.refused && !s.pullFailed && (s.fails() || s.isOverdue())
 }
 
 // leaveOut frees an excused node from the budget. A node behind a gate stays in it, because the gate can have drained the node.
@@ -52,12 +53,6 @@ func (s *nodeState) comesOrGoes() Reason {
 	return ""
 }
 
-// waitsForHealing reports whether the outdated pod of a sick node is ready again. If it keeps working, a failure of the updated pod
-// must count. The node therefore waits until it is healed, or its pod is broken again.
-func (s *nodeState) waitsForHealing() bool {
-	return s.tolerates() && s.sick && s.outdated != nil && s.outdated.Health != NotReady
-}
-
 // yieldsGate reports whether a sick node gets its request after the working nodes. Its gate would wait for a working pod for ever.
 func (s *nodeState) yieldsGate() bool {
 	return s.tolerates() && s.sick && s.attempt.Rules.Method.Gate != "" && !s.isTouched() && !s.held && !s.chosen
@@ -76,9 +71,9 @@ func (s *nodeState) addToleranceFacts(f *facts) {
 	}
 	listed, untouched := inSet(s.attempt.Record.Tolerated, s.digest), s.Object != nil && !s.isTouched()
 	f.set(isTolerable, s.isTolerable())
-	f.set(isTolerated, listed && s.blame.side != inFavor)
-	f.set(isSickTolerated, listed && s.blame.why == Sick)
-	f.set(worksAgain, listed && s.blame.side == inFavor)
+	leaves := s.blame.side == inFavor || s.blame.why == Sick
+	f.set(staysTolerated, listed && !leaves)
+	f.set(leavesTolerated, listed && leaves)
 	f.set(yieldsGate, s.yieldsGate())
 	f.set(isUntouched, untouched)
 	f.set(wentDownUntouched, untouched && s.unreachable() && !s.downBefore() && !s.sharesOutage())
@@ -114,14 +109,14 @@ func (a *advance) addOutage(at time.Time) bool {
 // cannot hide the damage.
 func (a *advance) tolerate() {
 	attempt, r := a.in.Attempt, &a.next
-	tolerance, added := attempt.Rules.Tolerate, a.nodes[isTolerable]
-	switch {
-	case tolerance == nil || tolerance.Type == intstr.Int && len(r.Tolerated) > int(tolerance.IntVal):
+	most, _ := Scale(attempt.Rules.Tolerate, 0, math.MaxInt32) // a percentage is not taken back because the cluster shrinks
+	switch added := a.nodes[isTolerable]; {
+	case len(r.Tolerated) > most:
 		r.Tolerated = nil
-	case a.nodes[worksAgain] > 0:
-		r.Tolerated = changeSet(r.Tolerated, a.with(worksAgain), a.with(isTolerated))
-	case attempt.IsWayBack() && a.nodes[isTolerated] < len(r.Tolerated):
-		r.Tolerated = digestsOf(a.with(isTolerated))
+	case a.nodes[leavesTolerated] > 0: // of two nodes with one digest, the one that stays decides
+		r.Tolerated = changeSet(r.Tolerated, a.with(leavesTolerated), a.with(staysTolerated))
+	case attempt.IsWayBack() && a.nodes[staysTolerated] < len(r.Tolerated):
+		r.Tolerated = digestsOf(a.with(staysTolerated))
 	case added > 0 && len(r.Failed) == 0 && len(r.Tolerated)+added <= a.tolerance():
 		r.Tolerated = changeSet(r.Tolerated, nil, a.with(isTolerable))
 	}

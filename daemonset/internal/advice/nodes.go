@@ -70,12 +70,16 @@ func (s *Situation) helpFormat(reason rollout.Reason) string {
 
 // removedMessage says what happened to failed nodes that no longer exist.
 func (s *Situation) removedMessage() (text string) {
+	var others []string
 	for _, g := range s.RemovedBy {
-		what := "failed"
 		if g.Reason == rollout.NodeLost {
-			what = "went down after the update had reached them"
+			text = "These nodes went down after the update had reached them, and were then removed: " + someNames(g.Nodes, mostNeedHelp) + ". "
+		} else {
+			others = append(others, g.Nodes...)
 		}
-		text += "These nodes " + what + ", and were then removed: " + someNames(g.Nodes, mostNeedHelp) + ". "
+	}
+	if slices.Sort(others); len(others) > 0 {
+		text += "These nodes failed, and were then removed: " + someNames(others, mostNeedHelp) + ". "
 	}
 	if text == "" && s.NeedsRestart && len(s.NeedHelp) == 0 { // the record is from a release that stored no names
 		return "The failed nodes were removed. "
@@ -83,20 +87,20 @@ func (s *Situation) removedMessage() (text string) {
 	return text
 }
 
-// IsPassing reports whether the nodes are left out only because they have just joined or left.
-func IsPassing(g rollout.NodeGroup) bool {
+// IsTransient reports whether the nodes are left out only because they have just joined or left.
+func IsTransient(g rollout.NodeGroup) bool {
 	return g.Reason == rollout.NodeNew || g.Reason == rollout.NodeRemoved
 }
 
 // leftOutMessage returns the sentence about nodes that stay left out, and that about nodes that only come and go.
-func (s *Situation) leftOutMessage() (lasting, passing string) {
-	if groups := slices.DeleteFunc(slices.Clone(s.LeftOutBy), IsPassing); len(groups) > 0 {
+func (s *Situation) leftOutMessage() (lasting, transient string) {
+	if groups := slices.DeleteFunc(slices.Clone(s.LeftOutBy), IsTransient); len(groups) > 0 {
 		lasting = "Nodes that are left out: " + leftOutNames(groups) + "."
 	}
-	if groups := slices.DeleteFunc(slices.Clone(s.LeftOutBy), func(g rollout.NodeGroup) bool { return !IsPassing(g) }); len(groups) > 0 {
-		passing = "It does not wait for " + leftOutNames(groups) + "."
+	if groups := slices.DeleteFunc(slices.Clone(s.LeftOutBy), func(g rollout.NodeGroup) bool { return !IsTransient(g) }); len(groups) > 0 {
+		transient = "The update does not wait for " + leftOutNames(groups) + "."
 	}
-	return lasting, passing
+	return lasting, transient
 }
 
 func whyLeftOut(reason rollout.Reason) string {
@@ -104,7 +108,7 @@ func whyLeftOut(reason rollout.Reason) string {
 	case rollout.Sick:
 		return "Sick: the daemon was broken there before the update, and still is"
 	case rollout.Tolerated:
-		return "Tolerated: the update fails there, within tolerateFailed"
+		return "Tolerated: the daemon does not work there, within tolerateFailed"
 	default:
 		return plain.Clip(string(reason))
 	}
