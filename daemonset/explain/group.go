@@ -48,7 +48,7 @@ func (g *Group) rank() int {
 	switch {
 	case len(g.Explanation.Actions) > 0:
 		return 0
-	case g.Explanation.Reason != "":
+	case cmp.Or(g.Explanation.Reason, g.Explanation.LeftOut, g.Explanation.NeedsHelp) != "":
 		return 1
 	case len(g.Explanation.Findings) > 0:
 		return 3
@@ -59,7 +59,7 @@ func (g *Group) rank() int {
 // groupKey returns the same text for all nodes of a group.
 func (e *NodeExplanation) groupKey() string {
 	var key strings.Builder
-	fmt.Fprintln(&key, e.AddedNode, e.Decision, e.Reason, e.Until.IsZero(), e.Analysis)
+	fmt.Fprintln(&key, e.AddedNode, e.Decision, e.Reason, e.Until.IsZero(), e.Analysis, e.LeftOut, e.NeedsHelp)
 	if e.Method != nil {
 		fmt.Fprintln(&key, e.Method)
 	}

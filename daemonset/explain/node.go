@@ -7,6 +7,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
+	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 	"github.com/daemonplan/daemonplan/daemonset/status"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
 	"github.com/daemonplan/daemonplan/placement"
@@ -28,6 +29,10 @@ type NodeExplanation struct {
 	// Method and Analysis are those of the node report.
 	Method   *daemonset.NodeMethod `json:"method,omitempty"`
 	Analysis rollout.Phase         `json:"analysis,omitempty"`
+	// LeftOut says why the update does not wait for the node. NeedsHelp names the problem of a node for which it waits.
+	// Both are empty for other nodes.
+	LeftOut   daemonset.Reason `json:"leftOut,omitempty"`
+	NeedsHelp daemonset.Reason `json:"needsHelp,omitempty"`
 	// Problems are those that package status reports for the node.
 	Problems []status.Problem `json:"problems,omitempty"`
 }
@@ -111,10 +116,15 @@ type explainer struct {
 	actions  map[string][]Action         // by node
 	problems map[string][]status.Problem // by node
 	rollout  *daemonset.Rollout
+
+	leftOut, needHelp map[string]daemonset.Reason // by node
 }
 
 func newExplainer(s daemonset.Snapshot, p daemonset.Plan, o status.Options) *explainer {
 	e := &explainer{Index: inspect.NewIndex(s, p), actions: map[string][]Action{}, rollout: p.Rollout}
+	if r := p.Rollout; r != nil {
+		e.leftOut, e.needHelp = reasonsByNode(r.LeftOutBy), reasonsByNode(r.NeedHelpBy)
+	}
 	e.problems = map[string][]status.Problem{}
 	for _, problem := range status.FromPlan(s, p, o).Problems {
 		e.problems[problem.Node] = append(e.problems[problem.Node], problem)
@@ -147,6 +157,7 @@ func (e *explainer) node(report *daemonset.NodeReport) NodeExplanation {
 		Until:    report.Until,
 		Problems: e.problems[report.Name],
 	}
+	explanation.LeftOut, explanation.NeedsHelp = e.leftOut[report.Name], e.needHelp[report.Name]
 	for _, f := range report.Placement.Findings {
 		explanation.Findings = append(explanation.Findings, OfFinding(f, &e.template, e.Nodes[report.Name]))
 	}
@@ -156,7 +167,7 @@ func (e *explainer) node(report *daemonset.NodeReport) NodeExplanation {
 	return explanation
 }
 
-// meaningOfWait takes the next step from the account of the rollout if only an approval or a verdict is missing.
+// meaningOfWait takes the next step from the account of the rollout if only an approval, a verdict or time is missing.
 func (e *explainer) meaningOfWait(reason daemonset.Reason) Meaning {
 	waitsForStage := reason == daemonset.CanaryIncomplete || reason == daemonset.LowerRanksFirst
 	if r := e.rollout; r != nil && r.Phase == rollout.AwaitingApproval && waitsForStage {
@@ -164,6 +175,12 @@ func (e *explainer) meaningOfWait(reason daemonset.Reason) Meaning {
 	}
 	if r := e.rollout; r != nil && r.Phase == rollout.AwaitingAnalysis && waitsForStage {
 		return Meaning{Means: "The pod is outdated, and the update waits for an analysis.", Next: r.Message}
+	}
+	if inspect.IsBaking(e.rollout) && waitsForStage {
+		return Meaning{
+			Means: "The pod is outdated, and the updated pods of an earlier stage are baking until " + plain.Time(e.rollout.BakingUntil) + ".",
+			Next:  "The stage is complete if they stay ready.",
+		}
 	}
 	return meaningOf(reason)
 }

@@ -119,12 +119,12 @@ func (d *description) add(e *NodeExplanation, until string) {
 		action := map[Verb]string{CreatePod: "creating a pod", DeletePod: "deleting " + d.podName(a.Pod), PatchPod: "patching " + d.podName(a.Pod)}[a.Verb]
 		d.Add(1, fmt.Sprintf("%s: %s: %s %s", action, a.Reason, a.Why.Means, a.Why.Next))
 	}
-	switch {
+	switch listed := d.addRollout(e); {
 	case e.Waits():
 		d.Add(1, fmt.Sprintf("waiting%s: %s: %s %s", until, e.Reason, e.Why.Means, e.Why.Next))
 	case e.Analysis != "":
 		d.Add(1, "waiting: "+string(e.Analysis)+": The node is complete when its pod has passed the analysis.")
-	case len(e.Actions) == 0:
+	case len(e.Actions) == 0 && !listed:
 		d.Add(1, "no change needed")
 	}
 }

@@ -34,5 +34,6 @@
 // the plan changes only nodes with such problems. If the update continues on other nodes, the DaemonSet is progressing.
 //
 // With a rollout policy, the account of the rollout takes precedence. An update that waits for an approval, a verdict, the end
-// of a pause or a lower partition is waiting, and not stalled.
+// of a pause or bake, or a lower partition is waiting, and not stalled. Nodes that the policy leaves out do not keep a DaemonSet
+// from being complete. Report.Rollout lists them with their reasons.
 package status

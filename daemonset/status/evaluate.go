@@ -166,7 +166,9 @@ func (e *evaluation) addNode(report *daemonset.NodeReport) {
 		return
 	case e.isLeftOut(report):
 		c.Exempt++
-		return
+		if !e.stallsUpdate(report.Name) {
+			return
+		}
 	case e.isComplete(report):
 		c.Complete++
 		return
@@ -181,7 +183,7 @@ func (e *evaluation) addNode(report *daemonset.NodeReport) {
 }
 
 func (e *evaluation) isLeftOut(report *daemonset.NodeReport) bool {
-	return report.Exempt && !e.Changed[report.Name] && !e.isDetained(report)
+	return report.Exempt && (!e.Changed[report.Name] || e.tolerates(report.Name)) && !e.isDetained(report)
 }
 
 // addIneligible adds a node that the status does not count. An update can wait for its pods, because they use the budget.

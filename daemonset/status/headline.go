@@ -51,8 +51,11 @@ func (e *evaluation) mainCauses() []string {
 	return causes
 }
 
-// rolloutCause returns the phase of a rollout that a user must continue or correct.
+// rolloutCause returns the phase of a rollout that a user must continue or correct, or the end of a bake.
 func (e *evaluation) rolloutCause() string {
+	if r := e.plan.Rollout; inspect.IsBaking(r) {
+		return "baking until " + plain.Time(r.BakingUntil)
+	}
 	if r := e.plan.Rollout; r != nil && (r.Stalled || r.Phase == rollout.AwaitingApproval || r.Phase == rollout.AwaitingAnalysis) {
 		return string(r.Phase)
 	}

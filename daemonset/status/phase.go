@@ -78,7 +78,9 @@ func (e *evaluation) onDeletePhase() Phase {
 }
 
 func (e *evaluation) changesPods() bool {
-	return len(e.plan.Creates)+len(e.plan.Deletes)+len(e.method.refusals) > 0
+	return len(e.method.refusals) > 0 ||
+		slices.ContainsFunc(e.plan.Creates, func(c daemonset.PodCreate) bool { return !e.tolerates(c.Node) }) ||
+		slices.ContainsFunc(e.plan.Deletes, func(d daemonset.PodDelete) bool { return !e.tolerates(d.Node) })
 }
 
 func (e *evaluation) activity() Activity {

@@ -39,7 +39,7 @@ func (e *evaluation) changesWithoutHelp(report *daemonset.NodeReport) bool {
 	refused := e.writes.create.Cause != "" || e.writes.remove.Cause != "" || e.method.refused
 	_, written := e.method.refusals[report.Name]
 	return written || e.Changed[report.Name] || e.needsPod(report) || !report.Until.IsZero() ||
-		report.Reason == daemonset.BurstExceeded && !refused || report.Reason == daemonset.ShuttingDown
+		report.Reason == daemonset.BurstExceeded && !refused || report.Reason == daemonset.ShuttingDown || report.Reason == daemonset.Reason(rollout.Sick)
 }
 
 // addPodProblem adds the problem of a pod, if it has one. It reports whether the fault has repeated beyond the deadline.

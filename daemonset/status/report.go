@@ -11,7 +11,7 @@ type Phase string
 
 // The phases.
 const (
-	Complete         Phase = "Complete"         // every eligible node has an available updated pod, as for kubectl rollout status
+	Complete         Phase = "Complete"         // every eligible node has an available updated pod, or the rollout policy leaves it out
 	Progressing      Phase = "Progressing"      // the plan changes pods, or the controller must first observe the spec
 	Waiting          Phase = "Waiting"          // the next change needs an event, time, or a decision that the rollout policy leaves to the user
 	Stalled          Phase = "Stalled"          // no change is possible without help; see the package documentation

@@ -10,7 +10,7 @@ import (
 )
 
 // Describe returns a report as text for people and golden files. Programs should read the fields. The text lists the
-// given number of problems; a negative number lists all.
+// given number of problems, and as many left-out nodes for each reason. A negative number lists all.
 func Describe(r Report, problems int) string {
 	return describe(r, r.Message, problems, Problem.brief)
 }
@@ -40,6 +40,11 @@ func describe(r Report, message string, problems int, linesOf func(Problem) []st
 	lines.Add(1, r.Counts.text())
 	for _, w := range r.Waits {
 		lines.Add(1, "waiting: "+w.text())
+	}
+	if r.Rollout != nil {
+		for _, g := range r.Rollout.LeftOutBy {
+			lines.Add(1, "left out: "+string(g.Reason)+": "+plain.Nodes(g.Nodes, problems))
+		}
 	}
 	for i, p := range r.Problems {
 		if i == problems {

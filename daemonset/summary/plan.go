@@ -111,13 +111,15 @@ func otherChanges(plan daemonset.Plan) groups {
 	return gs
 }
 
-// unchangedNodes returns the nodes that wait, those that keep their pod, and those that get none.
+// unchangedNodes returns the nodes that wait, those that keep their pod, and those that get none or are left out.
 func unchangedNodes(plan daemonset.Plan) groups {
 	changed := inspect.NewIndex(daemonset.Snapshot{}, plan).Changed
 	var waiting, kept, skipped groups
 	wait, keep, skip := cell{"wait", yellow}, cell{text: "keep"}, cell{"skip", faint}
 	for _, n := range plan.Nodes {
 		switch {
+		case plan.Rollout != nil && plan.Rollout.WhyLeftOut(n.Name) != "":
+			skipped.add(skip, "left out: "+string(plan.Rollout.WhyLeftOut(n.Name)), "node", n.Name)
 		case changed[n.Name]:
 		case n.Exempt:
 			skipped.add(skip, "left out by the policy", "node", n.Name)

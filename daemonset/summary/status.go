@@ -28,7 +28,7 @@ func Table(reports []status.Report, o Options) string {
 			phase(r.Phase),
 			share(r.Counts.Updated),
 			share(r.Counts.Available),
-			{text: cmp.Or(r.MainCause, "-")},
+			{text: cause(r)},
 		}[first:])
 	}
 	p := &page{Options: o}
@@ -41,8 +41,8 @@ func phase(p status.Phase) cell {
 	return cell{string(p), cmp.Or(colors[p], yellow)}
 }
 
-// Progress returns the name and phase of a DaemonSet, a bar, the stages, the failing nodes and the next step. It leaves
-// out the time of the report, so a watch can skip a result that equals the last one.
+// Progress returns the name and phase of a DaemonSet, a bar, the stages, the left-out and failing nodes, and the next step.
+// It omits the time of the report, so a watch can skip a result that equals the last one.
 func Progress(r status.Report, o Options) string {
 	p := &page{Options: o}
 	p.line(cell{r.DaemonSetRef.Namespace + "/" + r.DaemonSetRef.Name, bold}, cell{text: gap}, phase(r.Phase),
@@ -62,9 +62,27 @@ func Progress(r status.Report, o Options) string {
 		}
 		p.paragraph(cell{"wait", yellow}, text)
 	}
+	p.groups(leftOut(r))
 	p.problems(r.Problems)
 	p.paragraph(cell{"next", bold}, nextStep(r))
 	return p.String()
+}
+
+func leftOut(r status.Report) (gs groups) {
+	if r.Rollout != nil {
+		for _, g := range r.Rollout.LeftOutBy {
+			gs = append(gs, group{cell{"left out", yellow}, string(g.Reason), "node", g.Nodes})
+		}
+	}
+	return gs
+}
+
+// cause returns the main cause. Without one, it counts the nodes that are left out.
+func cause(r status.Report) string {
+	if r.MainCause == "" && r.Rollout != nil && len(r.Rollout.LeftOut) > 0 {
+		return plain.Count(len(r.Rollout.LeftOut), "node") + " left out"
+	}
+	return cmp.Or(r.MainCause, "-")
 }
 
 // bar rounds down, so that it is full only if all nodes are complete.

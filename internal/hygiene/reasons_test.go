@@ -30,9 +30,9 @@ type textConstant struct {
 // TestReasons checks the constants that users see. A user who searches for the text must find the constant and its
 // comment. Each text has one meaning in the whole module, and a golden file shows it.
 func TestReasons(t *testing.T) {
-	explained := goldenText(t, "daemonset/explain/testdata")
+	explained := goldenText(t, "daemonset/explain/testdata", "daemonset/explain/testdata/blame")
 	other := goldenText(t, "daemonset/status/testdata", "daemonset/status/testdata/diagnosis", "daemonset/steer/testdata",
-		"daemonset/explain/testdata/methods", "examples/dsplan/testdata/golden")
+		"daemonset/explain/testdata/methods", "daemonset/explain/testdata/blame", "examples/dsplan/testdata/golden")
 	count := map[string]int{"Reason": 0, "Code": 0, "Phase": 0, "Activity": 0, "Cause": 0, "Effect": 0} // by type
 	reasons := map[string]string{}
 	for _, s := range load(t, root, "./placement", "./rollout", "./daemonset/...") {

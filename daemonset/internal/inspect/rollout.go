@@ -1,0 +1,23 @@
+package inspect
+
+import (
+	"slices"
+
+	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/rollout"
+)
+
+// IsBaking reports whether only the bake time keeps the open stage from passing. The rollout can be nil.
+func IsBaking(r *daemonset.Rollout) bool {
+	return r != nil && !r.BakingUntil.IsZero() && (r.Phase == rollout.Updating || r.Phase == rollout.Phase(rollout.CanaryIncomplete))
+}
+
+// HasFailed reports whether the update is stalled, and not only because its policy or record is unusable. The rollout can be nil.
+func HasFailed(r *daemonset.Rollout) bool {
+	return r != nil && r.Stalled && r.Phase != rollout.Phase(daemonset.InvalidPolicy) && r.Phase != rollout.Phase(daemonset.UnreadableRecord)
+}
+
+// IsTolerated reports whether tolerateFailed leaves out the node, whatever happens to its pods. The rollout can be nil.
+func IsTolerated(r *daemonset.Rollout, node string) bool {
+	return r != nil && slices.Contains([]rollout.Reason{rollout.Sick, rollout.Tolerated, rollout.NodeNew, rollout.NodeRemoved}, r.WhyLeftOut(node))
+}
