@@ -101,7 +101,7 @@ func (p *Program) serve(ctx context.Context, o *options, cfg clientgo.Config) er
 		served.report = newReport(ctx, o, cfg)
 	}
 	metrics := newRolloutMetrics()
-	cfg.Collectors = append(cfg.Collectors, metrics.stalled, metrics.needsHelp)
+	cfg.Collectors = append(cfg.Collectors, metrics.stalled, metrics.needsHelp, metrics.leftOut)
 	cfg.Runner.OnSync = func(r clusterapi.SyncRecord) {
 		served.record(r)
 		metrics.record(r)

@@ -7,7 +7,7 @@ import (
 )
 
 // rolloutMetrics has the metrics for alerts about DaemonSets with a rollout policy.
-type rolloutMetrics struct{ stalled, needsHelp *prometheus.GaugeVec }
+type rolloutMetrics struct{ stalled, needsHelp, leftOut *prometheus.GaugeVec }
 
 func newRolloutMetrics() rolloutMetrics {
 	gauge := func(name, help string) *prometheus.GaugeVec {
@@ -16,6 +16,7 @@ func newRolloutMetrics() rolloutMetrics {
 	return rolloutMetrics{
 		stalled:   gauge("daemonplan_rollout_stalled", "1 if the user must correct something before the rollout continues, otherwise 0."),
 		needsHelp: gauge("daemonplan_rollout_needs_help", "1 if the rollout is not complete, and nodes or pods fail, otherwise 0."),
+		leftOut:   gauge("daemonplan_rollout_left_out_nodes", "The number of nodes on which the update is not complete, and for which it does not wait."),
 	}
 }
 
@@ -25,8 +26,10 @@ func (m rolloutMetrics) record(sync clusterapi.SyncRecord) {
 	if r := sync.Result.Plan.Rollout; r != nil {
 		m.stalled.WithLabelValues(labels...).Set(value[r.Stalled])
 		m.needsHelp.WithLabelValues(labels...).Set(value[r.Phase != rollout.Complete && len(r.NeedHelp) > 0])
+		m.leftOut.WithLabelValues(labels...).Set(float64(len(r.LeftOut)))
 	} else if sync.Err == nil && sync.Result.Postponed == nil && sync.Result.Plan.Reason == "" {
 		m.stalled.DeleteLabelValues(labels...)
 		m.needsHelp.DeleteLabelValues(labels...)
+		m.leftOut.DeleteLabelValues(labels...)
 	}
 }
