@@ -4,8 +4,6 @@ import (
 	"slices"
 	"time"
 
-	appsv1 "k8s.io/api/apps/v1"
-
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 	"github.com/daemonplan/daemonplan/rollout"
@@ -19,7 +17,7 @@ type Rule string
 // A patch in place counts as a delete. With a gate, the request is the start. Pull pods do not count.
 //
 // With a policy, a node that the update has reached counts even if it is tainted. A pod that can have taken its node down is
-// repaired without a stage or a budget.
+// repaired without a stage or a budget. With tolerateFailed, sick and tolerated nodes use no budget while their pod is broken.
 const (
 	// MaxUnavailable: a plan that deletes the only available pod of eligible nodes leaves at most maxUnavailable of them
 	// without an available pod. With surge or OnDelete it deletes no such pod. With daemonset.SurgeOrReplace, the limit is
@@ -37,7 +35,8 @@ const (
 	// without a pod get no updated one before their turn.
 	PolicyWait Rule = "PolicyWait"
 	// PolicyBudget: if nodes with an available pod start, at most Pace.Budget nodes are then unavailable or have a surge pod.
-	// In each group, Pace.PerGroup is the limit. Briefly unready pods wait while reached nodes fill the budget.
+	// In each group, Pace.PerGroup is the limit. Briefly unready pods wait while reached nodes fill the budget. The record
+	// tolerates no more nodes than tolerateFailed allows.
 	PolicyBudget Rule = "PolicyBudget"
 	// PolicyMethod: an available pod stays until its node has pulled the new images, and any outdated pod until its gate is open.
 	// After a request, at most maxUnavailable nodes are held.
@@ -58,8 +57,8 @@ type Violation struct {
 
 // Audit checks any plan for a snapshot against the rules. It returns nil if the plan follows them. Audit counts pods and
 // nodes itself. It reads only the changes of pods and the current revision of the plan, and with o.Scheduling also which
-// nodes are eligible. From the record of a rollout it takes the start, the stable revisions and the chosen nodes. It
-// checks the evidence for each stage that the plan passes.
+// nodes are eligible. From the record of a rollout it takes the start, the stable revisions, the outages, and the
+// chosen, sick and tolerated nodes. It checks the evidence for each stage that the plan passes.
 //
 // Nodes that lost their pod without the plan count as unavailable, but they alone are no violation.
 //
@@ -144,7 +143,7 @@ func (s *simulation) audit(plan daemonset.Plan) []Violation {
 
 // followAttempt keeps simulation.attempt current.
 func (s *simulation) followAttempt(plan daemonset.Plan) {
-	if s.policy.IsZero() && !s.options.Steer || s.strategy.Type == appsv1.OnDeleteDaemonSetStrategyType || plan.Revision.Hash == "" {
+	if !s.hasAttempt() || plan.Revision.Hash == "" {
 		return
 	}
 	if s.attempt == nil || s.attempt.Hashes[0] != plan.Revision.Hash {
@@ -202,7 +201,7 @@ func (a *audit) addNode(v *view) {
 	}
 	a.progress.Complete += toInt(v.done() && !v.terms.Pending)
 	a.progress.Pending += toInt(v.done() && v.terms.Pending)
-	a.progress.Unavailable += toInt(!v.available())
+	a.progress.Unavailable += toInt(!v.available() && !v.spared)
 	a.progress.Failed += toInt(v.terms.Failed)
 	a.progress.Canaries += toInt(v.terms.Rank < 0)
 	a.started += toInt(!isOutdated)
@@ -212,11 +211,11 @@ func (a *audit) addNode(v *view) {
 // addUse counts the budgets that a node uses.
 func (a *audit) addUse(v *view) {
 	isDamaged := a.limitsDamage() && v.reached && !v.available()
-	a.lacking += toInt(isDamaged || v.wanted && !v.count.ready)
+	a.lacking += toInt(isDamaged || v.lacksPod())
 	a.surging += toInt(isDamaged || v.wanted && v.count.surging())
 	a.sizes[v.terms.Group]++
 	a.disrupted += toInt(v.reached && !v.done())
-	if !v.available() || v.count.surging() {
+	if !v.available() && !v.spared || v.count.surging() {
 		for _, group := range groups(v.terms) {
 			a.used[group]++
 		}

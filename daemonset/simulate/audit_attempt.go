@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
@@ -15,13 +16,16 @@ import (
 )
 
 // attempt is what the audit remembers about an update with a rollout policy. It believes the record about the start, the stable
-// revisions and the chosen nodes. It decides itself which stages have passed, and which failed nodes work again.
+// revisions, the outages, and the chosen, sick and tolerated nodes. It decides itself which stages have passed, and which failed
+// nodes work again.
 type attempt struct {
 	rollout.Attempt
-	recorded bool               // whether a record exists
-	passed   int                // stages for which the audit has seen evidence, or which had passed in the snapshot
-	failed   []rollout.Digest   // Record.Failed before the plan
-	stable   *placement.Matcher // for the stable template; nil unless keepStable applies
+	recorded  bool               // whether a record exists
+	passed    int                // stages for which the audit has seen evidence, or which had passed in the snapshot
+	failed    []rollout.Digest   // Record.Failed before the plan
+	tolerated []rollout.Digest   // Record.Tolerated before the plan
+	chosen    int                // the length of Record.Chosen before the plan
+	stable    *placement.Matcher // for the stable template; nil unless keepStable applies
 }
 
 // recordOf returns the record of a revision. It returns false if there is no readable one.
@@ -65,18 +69,25 @@ func (s *simulation) stableMatcher(revisions []*appsv1.ControllerRevision, a *at
 		return nil
 	}
 	for _, r := range revisions {
-		var patch appsv1.DaemonSet
-		if hash := hashOf(r.Labels); hash != "" && hash == a.Record.Stable &&
-			plain.CheckQuantities(r.Data.Raw, &appsv1.DaemonSet{}) == nil && json.Unmarshal(r.Data.Raw, &patch) == nil {
-			return placement.NewMatcher(&patch.Spec.Template.Spec, s.options.Plan.Placement)
+		if hash, spec := hashOf(r.Labels), specOf(r); hash != "" && hash == a.Record.Stable && spec != nil {
+			return placement.NewMatcher(spec, s.options.Plan.Placement)
 		}
 	}
 	return nil
 }
 
+// specOf returns the pod spec of a revision, or nil if it is unreadable.
+func specOf(r *appsv1.ControllerRevision) *corev1.PodSpec {
+	var patch appsv1.DaemonSet
+	if plain.CheckQuantities(r.Data.Raw, &appsv1.DaemonSet{}) != nil || json.Unmarshal(r.Data.Raw, &patch) != nil {
+		return nil
+	}
+	return &patch.Spec.Template.Spec
+}
+
 // follow reads the record that a plan writes.
 func (a *attempt) follow(plan daemonset.Plan) {
-	a.failed = a.Record.Failed
+	a.failed, a.tolerated, a.chosen = a.Record.Failed, a.Record.Tolerated, len(a.Record.Chosen)
 	for _, c := range plan.Revisions {
 		if record, ok := recordOf(c.Revision); ok && c.Revision.Name == plan.Revision.Name && record.Attempt == plan.Revision.Number {
 			a.Record, a.recorded = record, true
@@ -84,11 +95,25 @@ func (a *attempt) follow(plan daemonset.Plan) {
 	}
 	if !a.recorded && plan.Rollout != nil {
 		a.Record.Stable = plan.Rollout.Stable
+		a.Record.Sick, a.Record.Tolerated = leftOut(plan.Rollout, rollout.Sick), leftOut(plan.Rollout, rollout.Tolerated)
 	}
 	a.StableHashes = []string{a.Record.Stable}
 	if a.IsWayBack() || a.recorded && !a.Record.KeepStable {
 		a.stable = nil
 	}
+}
+
+// leftOut returns the nodes that the account lists with the reason. They stand in for a list of a record that is not stored.
+func leftOut(r *daemonset.Rollout, reason rollout.Reason) (list []rollout.Digest) {
+	for _, g := range slices.Concat(r.LeftOutBy, r.NeedHelpBy) {
+		for _, node := range g.Nodes {
+			if g.Reason == reason {
+				list = append(list, rollout.DigestOf(node))
+			}
+		}
+	}
+	slices.Sort(list)
+	return list
 }
 
 // listed reports whether a list of the record contains the node.

@@ -27,6 +27,9 @@ type view struct {
 	pulled           bool // the policy pulls first, and the node has the new images
 	held, requested  bool // the node has a request or the label of the gate; the request applies to this attempt
 	failing          bool // the node is reached, and an updated pod is broken
+	sick             bool // the daemon was broken on the node before the update
+	excused          bool // the update does not work on the sick or tolerated node, so it is no member of a stage
+	spared           bool // the outdated pod of the sick node is unavailable, and uses no budget
 }
 
 func (v *view) hasUpdated() bool { return v.count.updated+v.count.finishedUpdated > 0 }
@@ -36,6 +39,9 @@ func (v *view) counts() bool { return (v.wanted || v.reached) && !v.terms.Exempt
 
 // available does not believe the pods of a reached node that is down.
 func (v *view) available() bool { return v.count.ready && (!v.reached || !v.down) }
+
+// lacksPod reports whether the node uses maxUnavailable in Kubernetes, and no tolerance spares it.
+func (v *view) lacksPod() bool { return v.wanted && !v.count.ready && !v.spared }
 
 // done reports whether the node has an available updated pod and no other.
 func (v *view) done() bool { return v.available() && v.hasUpdated() && v.count.total() == 1 }
@@ -97,11 +103,11 @@ func (s *simulation) readPods(v *view) {
 	}
 	v.reached = !v.terms.Exempt && !v.downBefore && a.reaches(v, pods)
 	v.broken = slices.ContainsFunc(pods, func(p rollout.Pod) bool { return !p.Updated && s.isBroken(p, outage) })
-	v.failing = v.reached && slices.ContainsFunc(pods, func(p rollout.Pod) bool { return p.Updated && s.isBroken(p, outage) })
 	s.readMethod(v, pods)
 	if a.skips(v) {
 		v.skipped, v.terms.Exempt = true, true
 	}
+	s.readBlame(v, pods)
 }
 
 func (a *attempt) skips(v *view) bool { return a.Rules.SkipDown && v.down && !v.reached && !v.held }

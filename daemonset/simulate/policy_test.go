@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/plantest"
@@ -225,12 +226,14 @@ func TestRandomSteer(t *testing.T) {
 		policy.Canary(2), policy.SkipDown(), policy.Partition(3), policy.MaxUnavailable(2), policy.Bake(time.Minute),
 		policy.PerGroup(corev1.LabelTopologyZone, 1), policy.Waves(zone("a"), zone("b")), policy.MaxFailed(2, time.Minute, true),
 	}
+	blame := []rollout.Policy{{}, policy.Tolerate(intstr.FromInt32(2)), policy.Tolerate(intstr.FromString("20%")), {}}
+	blame[3].Rules.Stages = []*rollout.Stage{{Nodes: intstr.FromInt32(1), Canary: true, PerLabel: corev1.LabelTopologyZone}}
 	plans, outcomes := 0, map[simulate.Outcome]int{}
 	for seed := range uint64(gen.Seeds(100, 1000)) {
 		c := gen.Make(gen.Bytes(seed), gen.Options{Nodes: 30, Lenient: seed%3 == 0, Rewritten: true})
 		o := simulate.Options{Model: model(seed), Seed: seed, Plan: c.Options, Limit: time.Hour, Work: 20_000, Steer: true}
 		o.Model.NodeLossRate = float64(seed%4) / 10
-		o.Plan.Policy = policy.ForAll(policies[seed%9], policies[seed/9%9])
+		o.Plan.Policy = policy.ForAll(policies[seed%9], policies[seed/9%9], blame[seed/2%4])
 		r := run(t, c.Snapshot, o)
 		require.Empty(t, r.Audit.Violations, "seed %d", seed)
 		plans += r.Audit.Plans

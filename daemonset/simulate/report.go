@@ -18,9 +18,12 @@ func Report(r Result) string {
 	return summary(r, outcomeDetail(r)+phaseDetail(r), methodText(r)+r.Capacity.text())
 }
 
-// phaseDetail names the phases in which an update stalls although all pods can be available.
+// phaseDetail names the phases of a stalled update that the waiting nodes do not show.
 func phaseDetail(r Result) string {
-	if r.Rollout == nil || !slices.Contains([]rollout.Phase{rollout.AwaitingAnalysis, rollout.AnalysisFailed, rollout.Phase(daemonset.PullFailed)}, r.Rollout.Phase) {
+	hidden := []rollout.Phase{
+		rollout.AwaitingAnalysis, rollout.AnalysisFailed, rollout.Phase(daemonset.PullFailed), rollout.Phase(rollout.StillBroken), rollout.ProgressDeadlineExceeded,
+	}
+	if r.Rollout == nil || !slices.Contains(hidden, r.Rollout.Phase) {
 		return ""
 	}
 	return ", " + string(r.Rollout.Phase)

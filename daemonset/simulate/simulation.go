@@ -15,6 +15,7 @@ import (
 	"github.com/daemonplan/daemonplan/backoff"
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/capacity"
+	"github.com/daemonplan/daemonplan/daemonset/internal/method"
 	"github.com/daemonplan/daemonplan/placement"
 	"github.com/daemonplan/daemonplan/rollout"
 )
@@ -48,6 +49,8 @@ type simulation struct {
 
 	room    *capacity.Cluster
 	demands map[string]*capacity.Pod // of new pods, by revision hash
+
+	otherImages map[string]bool // by hash, whether a revision has other images than the template
 
 	joined       int // the number in the name of the last new node
 	removalsLeft int // see Model.MaxRemovals
@@ -184,7 +187,13 @@ func (s *simulation) loadPods(objects daemonset.Objects) {
 	if err != nil {
 		return // not possible, because a plan exists
 	}
-	s.selector = selector
+	s.selector, s.otherImages = selector, map[string]bool{}
+	for _, r := range objects.Revisions {
+		if spec := specOf(r); spec != nil && s.selects(&r.ObjectMeta) {
+			hash := cmp.Or(hashOf(r.Labels), r.Name) // the first plan adds a missing label
+			s.otherImages[hash] = !slices.Equal(method.Images(spec), method.Images(&objects.DaemonSet.Spec.Template.Spec))
+		}
+	}
 	objects.OtherPods = nil // a Planner has all pods in Pods
 	isOwn := func(obj *corev1.Pod) bool {
 		return obj.Namespace == objects.DaemonSet.Namespace && s.selects(&obj.ObjectMeta)
@@ -251,7 +260,17 @@ func (s *simulation) isUpdated(p *pod) bool {
 		return true
 	}
 	generation, err := strconv.ParseInt(s.planner.DaemonSet().Annotations[appsv1.DeprecatedTemplateGeneration], 10, 64)
-	return err == nil && p.obj.Labels["pod-template-generation"] == strconv.FormatInt(generation, 10)
+	return err == nil && p.obj.Labels["pod-template-generation"] == strconv.FormatInt(generation, 10) && !s.isOrphan(p)
+}
+
+// isOrphan reports whether a rollout policy applies, and the pod comes from an earlier DaemonSet with its own generations.
+func (s *simulation) isOrphan(p *pod) bool {
+	return s.hasAttempt() && (p.obj.CreationTimestamp.Before(&s.planner.DaemonSet().CreationTimestamp) || s.otherImages[hashOf(p.obj.Labels)])
+}
+
+// hasAttempt reports whether the rules of rollout policies apply.
+func (s *simulation) hasAttempt() bool {
+	return (!s.policy.IsZero() || s.options.Steer) && s.strategy.Type != appsv1.OnDeleteDaemonSetStrategyType
 }
 
 // health returns the results of rollout.HealthOf, but knows itself whether patched containers run.
