@@ -21,15 +21,15 @@ type pool struct {
 	chosen int // how many nodes it has chosen, including removed ones
 }
 
-// poolsOf returns the pools of the open stage in any order. The stage must have no selector.
+// poolsOf returns the pools of the open stage, which must have no selector.
 func (t *Totals) poolsOf(a *Attempt) iter.Seq[pool] {
 	return func(yield func(pool) bool) {
 		switch stage := a.openStage(); {
 		case stage.PerLabel == "":
 			yield(pool{nodes: t.nodes, size: stage.size(t.progress.Desired), chosen: len(a.Record.Chosen)})
 		case len(t.pools) <= maxPools:
-			for id, nodes := range t.pools {
-				if !yield(pool{id, *nodes, stage.size(nodes[isDesired]), len(a.Record.Pools[id])}) {
+			for _, id := range slices.Sorted(maps.Keys(t.pools)) {
+				if nodes := t.pools[id]; !yield(pool{id, *nodes, stage.size(nodes[isDesired]), len(a.Record.Pools[id])}) {
 					return
 				}
 			}

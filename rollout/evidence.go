@@ -15,7 +15,7 @@ type evidence struct {
 	leftOut, needHelp names
 	withoutPod        names
 	baking            map[time.Time]int // how many members have baked at which time
-	bakedAt           time.Time         // the last of these times; Select sets it
+	bakedAt           time.Time         // the last of these times, after Select
 }
 
 // factCounts says for how many nodes each fact is true.
@@ -43,6 +43,7 @@ func (e *evidence) count(p *policyResult, by int) {
 	}
 	if p.facts.has(isBaking) {
 		countKey(&e.baking, p.terms.Until.UTC(), by)
+		e.bakedAt = later(e.bakedAt, p.terms.Until.UTC())
 	}
 }
 
@@ -69,10 +70,14 @@ func countKey[K comparable](counts *map[K]int, key K, by int) {
 	}
 }
 
+// readBaking corrects bakedAt if no member bakes that long any more.
 func (e *evidence) readBaking() {
+	if e.bakedAt.IsZero() || e.baking[e.bakedAt] > 0 {
+		return
+	}
 	e.bakedAt = time.Time{}
-	for until := range e.baking {
-		e.bakedAt = later(e.bakedAt, until)
+	if times := slices.SortedFunc(maps.Keys(e.baking), time.Time.Compare); len(times) > 0 {
+		e.bakedAt = times[len(times)-1]
 	}
 }
 

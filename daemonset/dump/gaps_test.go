@@ -137,3 +137,15 @@ func TestNewestObservation(t *testing.T) {
 		require.Equal(t, want, c.Time().Format(time.TimeOnly), object)
 	}
 }
+
+func TestOrphansDoNotShowTheCurrentRevision(t *testing.T) {
+	hash := func(edits ...string) string {
+		o := editedFile(t, "agent.yaml", append(edits, dropRevision, addPolicy, "image: =>image: new-")...).DaemonSets()[0].Objects
+		plan, err := daemonset.Compute(daemonset.Snapshot{Objects: o, Now: time.Unix(1, 0)}, daemonset.Options{})
+		require.NoError(t, err)
+		return plan.Revision.Hash
+	}
+	ofPods := editedFile(t, "agent.yaml").DaemonSets()[0].Objects.Pods[0].Labels["controller-revision-hash"]
+	require.Equal(t, ofPods, hash())
+	require.NotEqual(t, ofPods, hash("uid: u1=>uid: u1\n    creationTimestamp: '2030-01-01T00:00:00Z'"))
+}

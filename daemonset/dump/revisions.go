@@ -86,6 +86,9 @@ func inferRevision(o *daemonset.Objects) history {
 func currentHash(o *daemonset.Objects) string {
 	generation, belongs := o.DaemonSet.Annotations[appsv1.DeprecatedTemplateGeneration], belongsTo(o.DaemonSet)
 	newest := &corev1.Pod{}
+	if _, ok := o.DaemonSet.Annotations[policy.Annotation]; ok { // older pods have the generation of an earlier DaemonSet
+		newest.CreationTimestamp = o.DaemonSet.CreationTimestamp
+	}
 	for _, pod := range o.Pods {
 		isCurrent := generation != "" && pod.Labels["pod-template-generation"] == generation && belongs(pod)
 		if isCurrent && !pod.CreationTimestamp.Before(&newest.CreationTimestamp) {

@@ -73,7 +73,12 @@ func Combine(controller, steering daemonset.Plan) daemonset.Plan {
 			continue
 		}
 		n.Exempt, n.Method, n.Analysis = report.Exempt, report.Method, report.Analysis
-		if n.Reason == daemonset.UpdateOnDelete || n.Reason == "" && report.Reason == daemonset.GateHeld {
+		// Only the program that steers recognizes the outdated pods of an earlier DaemonSet.
+		orphans := !slices.EqualFunc(n.Pods, report.Pods, func(a, b daemonset.PodReport) bool { return a.Updated == b.Updated })
+		if orphans {
+			n.Pods = report.Pods
+		}
+		if n.Reason == daemonset.UpdateOnDelete || n.Reason == "" && (orphans || report.Reason == daemonset.GateHeld) {
 			n.Reason, n.Until = report.Reason, report.Until
 		}
 	}

@@ -84,7 +84,20 @@ func (s *Situation) removedMessage() (text string) {
 	if text == "" && s.NeedsRestart && len(s.NeedHelp) == 0 { // the record is from a release that stored no names
 		return "The failed nodes were removed. "
 	}
+	if removed := s.Tolerated - s.count(rollout.Tolerated); removed > 0 && s.Phase == rollout.Phase(rollout.TooManyFailed) {
+		text += "tolerateFailed also counts " + plain.Count(removed, "node") + " that failed earlier, and left the cluster. "
+	}
 	return text
+}
+
+// count returns how many nodes are left out or need help for a reason.
+func (s *Situation) count(reason rollout.Reason) (nodes int) {
+	for _, g := range slices.Concat(s.LeftOutBy, s.NeedHelpBy) {
+		if g.Reason == reason {
+			nodes += len(g.Nodes)
+		}
+	}
+	return nodes
 }
 
 // IsTransient reports whether the nodes are left out only because they have just joined or left.
