@@ -7,9 +7,12 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/daemonplan/daemonplan/examples/e2e/controlplane"
 )
 
 // badImage is the tag of an image that does not work.
@@ -81,4 +84,56 @@ func (s *fixture) scaleDown(pod corev1.Pod) {
 	require.NoError(s.t, s.client.CoreV1().Nodes().Delete(s.ctx, pod.Spec.NodeName, metav1.DeleteOptions{}))
 	s.waitUntilIdle()
 	require.NoError(s.t, s.client.CoreV1().Pods(s.ns).Delete(s.ctx, pod.Name, *metav1.NewDeleteOptions(0)))
+}
+
+// crashesOn changes the image tag, and makes the pods of the template crash on these nodes.
+func crashesOn(version string, nodes ...string) func(*appsv1.DaemonSet) {
+	return func(ds *appsv1.DaemonSet) {
+		image(version)(ds)
+		ds.Spec.Template.Annotations = map[string]string{controlplane.CrashesOn: strings.Join(nodes, ",")}
+	}
+}
+
+// ageNodes says that all nodes have been ready for an hour, because a recent boot excuses the problems of a pod.
+// Call it only once the nodes run pods, because kwok can initialize a new node twice.
+func (s *fixture) ageNodes() {
+	s.t.Helper()
+	for _, name := range s.nodes() {
+		_, err := s.client.CoreV1().Nodes().PatchStatus(s.ctx, name, readyPatch(corev1.ConditionTrue, time.Now().Add(-time.Hour)))
+		require.NoError(s.t, err)
+	}
+}
+
+// flap takes the readiness of a pod away, and gives it back.
+func (s *fixture) flap(pod corev1.Pod) {
+	s.t.Helper()
+	for _, ready := range []corev1.ConditionStatus{corev1.ConditionFalse, corev1.ConditionTrue} {
+		_, err := s.client.CoreV1().Pods(s.ns).Patch(s.ctx, pod.Name, types.StrategicMergePatchType, readyPatch(ready, time.Now()), metav1.PatchOptions{}, "status")
+		require.NoError(s.t, err)
+	}
+}
+
+// readyPatch sets the condition Ready of a node or pod.
+func readyPatch(ready corev1.ConditionStatus, since time.Time) []byte {
+	return fmt.Appendf(nil, `{"status": {"conditions": [{"type": "Ready", "status": %q, "lastTransitionTime": %q}]}}`, ready, since.UTC().Format(time.RFC3339))
+}
+
+// annotatePod sets an annotation to a JSON value. The value null removes the annotation.
+func (s *fixture) annotatePod(pod corev1.Pod, key, value string) {
+	s.t.Helper()
+	patch := fmt.Appendf(nil, `{"metadata": {"annotations": {%q: %s}}}`, key, value)
+	_, err := s.client.CoreV1().Pods(s.ns).Patch(s.ctx, pod.Name, types.MergePatchType, patch, metav1.PatchOptions{})
+	require.NoError(s.t, err)
+}
+
+// nodesWith returns the sorted names of the nodes whose pod has this image tag.
+func (s *fixture) nodesWith(version string) (names []string) {
+	s.t.Helper()
+	for name, pod := range s.pods() {
+		if strings.HasSuffix(pod.Spec.Containers[0].Image, ":"+version) {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names
 }

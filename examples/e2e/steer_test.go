@@ -324,7 +324,7 @@ func steerNodeScenarios() []scenario {
 				s.change(image("v2"))
 				s.waitForVersions("v1:4 v2:16")
 				message := s.waitForPhase(steer.Complete)
-				assert.Contains(s.t, message, "left out: "+strings.Join(slices.Sorted(slices.Values(dead)), ", ")+".")
+				assert.Contains(s.t, message, "left out: "+strings.Join(slices.Sorted(slices.Values(dead)), ", ")+" (NodeDown).")
 				for _, name := range dead {
 					s.changeNode(name, func(node *corev1.Node) { delete(node.Labels, controlplane.Dead) })
 				}
@@ -357,7 +357,7 @@ func (s *fixture) killNodes(names []string) {
 		s.changeNode(name, func(node *corev1.Node) { node.Labels[controlplane.Dead] = "true" })
 	}
 	time.Sleep(time.Second) // kwok can still send a heartbeat
-	ready := fmt.Appendf(nil, `{"status": {"conditions": [{"type": "Ready", "status": "Unknown", "lastTransitionTime": %q}]}}`, time.Now().UTC().Format(time.RFC3339))
+	ready := readyPatch(corev1.ConditionUnknown, time.Now())
 	for _, name := range names {
 		_, err := s.client.CoreV1().Nodes().Patch(s.ctx, name, types.StrategicMergePatchType, ready, metav1.PatchOptions{}, "status")
 		require.NoError(s.t, err)

@@ -13,6 +13,12 @@ import (
 // NeverReady is an annotation. A pod with this annotation stays Pending, like a pod whose image cannot be pulled.
 const NeverReady = "e2e.daemonplan.dev/never-ready"
 
+// CrashesOn is an annotation with node names, separated by commas. A pod that starts on one of these nodes is in a crash loop.
+const CrashesOn = "e2e.daemonplan.dev/crashes-on"
+
+// NeverTerminates is an annotation. A deleted pod stays until it loses this annotation.
+const NeverTerminates = "e2e.daemonplan.dev/never-terminates"
+
 // Dead is a node label. A node with this label has no kubelet.
 const Dead = "e2e.daemonplan.dev/dead"
 
@@ -38,28 +44,61 @@ spec:
         lastTransitionTime: {{ Now | Quote }}
 `
 
+// crashStage puts a new pod into a crash loop.
+const crashStage = `
+apiVersion: kwok.x-k8s.io/v1alpha1
+kind: Stage
+metadata:
+  name: crash
+spec:
+  resourceRef: {apiGroup: v1, kind: Pod}
+  selector:
+    matchExpressions:
+    - {key: .metadata.deletionTimestamp, operator: DoesNotExist}
+    - {key: .status.phase, operator: In, values: [Pending]}
+  next:
+    statusTemplate: |
+      phase: Running
+      conditions:
+      - type: Ready
+        status: "False"
+        lastTransitionTime: {{ Now | Quote }}
+      containerStatuses:
+      {{ range .spec.containers }}
+      - name: {{ .name | Quote }}
+        image: {{ .image | Quote }}
+        restartCount: 3
+        state: {waiting: {reason: CrashLoopBackOff}}
+      {{ end }}
+`
+
 // stages returns the kwok stages of nodes and pods. New nodes and bound pods become ready immediately, and kwok
-// deletes terminating pods immediately.
+// deletes terminating pods immediately. The annotations above make exceptions.
 func stages() (string, error) {
-	start, err := restrict(fast.DefaultNodeInit, map[string]any{"key": ".status.phase", "operator": "DoesNotExist"})
-	if err != nil {
-		return "", err
-	}
-	ready, err := restrict(pod.DefaultPodReady, map[string]any{
-		"key": fmt.Sprintf(".metadata.annotations[%q]", NeverReady), "operator": "DoesNotExist",
-	})
-	if err != nil {
-		return "", err
-	}
-	parts := []string{
-		start, heartbeat.DefaultNodeHeartbeatWithLease, fmt.Sprintf(recoveryStage, "Node"),
-		ready, pod.DefaultPodComplete, pod.DefaultPodDelete, fmt.Sprintf(recoveryStage, "Pod"),
+	annotation := func(key string) string { return fmt.Sprintf(".metadata.annotations[%q]", key) }
+	crashes := `.spec.nodeName as $node | ` + annotation(CrashesOn) + ` // "" | split(",") | .[] | select(. == $node)`
+	parts := []string{heartbeat.DefaultNodeHeartbeatWithLease, fmt.Sprintf(recoveryStage, "Node"), pod.DefaultPodComplete}
+	for _, s := range []struct {
+		stage, operator string
+		keys            []string
+	}{
+		{fast.DefaultNodeInit, "DoesNotExist", []string{".status.phase"}},
+		{pod.DefaultPodReady, "DoesNotExist", []string{annotation(NeverReady), crashes}},
+		{pod.DefaultPodDelete, "DoesNotExist", []string{annotation(NeverTerminates)}},
+		{fmt.Sprintf(recoveryStage, "Pod"), "DoesNotExist", []string{crashes}},
+		{crashStage, "Exists", []string{crashes}},
+	} {
+		stage, err := restrict(s.stage, s.operator, s.keys)
+		if err != nil {
+			return "", err
+		}
+		parts = append(parts, stage)
 	}
 	return strings.Join(parts, "\n---\n"), nil
 }
 
-// restrict adds an expression to the selector of a stage.
-func restrict(stage string, expression map[string]any) (string, error) {
+// restrict adds an expression for each key to the selector of a stage.
+func restrict(stage, operator string, keys []string) (string, error) {
 	var object map[string]any
 	if err := yaml.Unmarshal([]byte(stage), &object); err != nil {
 		return "", err
@@ -70,7 +109,10 @@ func restrict(stage string, expression map[string]any) (string, error) {
 	if !ok {
 		return "", fmt.Errorf("this kwok stage has no spec.selector.matchExpressions: %s", stage)
 	}
-	selector["matchExpressions"] = append(expressions, expression)
+	for _, key := range keys {
+		expressions = append(expressions, map[string]any{"key": key, "operator": operator})
+	}
+	selector["matchExpressions"] = expressions
 	text, err := yaml.Marshal(object)
 	return string(text), err
 }
