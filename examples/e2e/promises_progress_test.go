@@ -134,10 +134,10 @@ func crashInOnePool(s policyFixture) {
 	s.labelPools()
 	s.install(poolCanaries, wideBudget)
 	s.ageNodes()
-	since := s.change(crashesOn("v2", s.node(3), s.node(4), s.node(5))).ResourceVersion
+	s.change(crashesOn("v2", s.node(3), s.node(4), s.node(5)))
 	s.waitForStatus(status{desired: 9, current: 9, ready: 8, available: 8, unavailable: 1, updated: 3})
 	assert.Contains(s.t, s.settlesIn(steer.TooManyFailed), s.node(3))
 	s.assertConditions(stalled)
 	assert.Equal(s.t, []string{s.node(0), s.node(3), s.node(6)}, s.nodesWith("v2"))
-	assert.LessOrEqual(s.t, s.worst(since), 3)
+	assert.Equal(s.t, 3, s.replacements())
 }
