@@ -2,7 +2,6 @@ package e2e_test
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/daemonplan/daemonplan/daemonset/steer"
@@ -51,7 +50,7 @@ func oldPodNeverTerminates(s policyFixture) {
 	s.annotatePod(old, controlplane.NeverTerminates, `"true"`)
 	s.change(image("v2"))
 	s.waitForVersions("v1:2")
-	s.change(s.withPolicy(strings.Replace(strictPolicy, "5m", "2s", 1)))
+	s.replaceInPolicy("5m", "2s")
 	assert.Contains(s.t, s.settlesIn(steer.ProgressDeadlineExceeded), "The old pod does not terminate on these nodes: "+s.node(0)+".")
 	s.assertConditions(stalled)
 	assert.Equal(s.t, "v1:2", s.versions())

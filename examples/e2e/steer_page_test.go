@@ -75,7 +75,9 @@ func followPage(s *fixture, strategy appsv1.DaemonSetUpdateStrategyType) {
 	stable := s.get().Spec.Template
 
 	run(":missing", 0)
+	s.replaceInPolicy("deadline: 5m", "deadline: 2s") // a node that has just started excuses a failed pull for a deadline
 	assert.Contains(t, run("--watch", 4), s.node(0))
+	s.replaceInPolicy("deadline: 2s", "deadline: 5m")
 	assert.Equal(t, "missing:1 v1:4", s.versions())
 	assert.Contains(t, run("approve agent", 1), "does not await approval")
 	run("pause agent", 0)
@@ -107,6 +109,14 @@ func followPage(s *fixture, strategy appsv1.DaemonSetUpdateStrategyType) {
 	assert.NotContains(t, s.get().Annotations, policy.Annotation)
 	s.rollout("status")
 	assert.Empty(t, left, "this test must run every command")
+}
+
+func (s *fixture) replaceInPolicy(old, replacement string) {
+	s.t.Helper()
+	s.change(func(ds *appsv1.DaemonSet) {
+		require.Contains(s.t, ds.Annotations[policy.Annotation], old)
+		ds.Annotations[policy.Annotation] = strings.Replace(ds.Annotations[policy.Annotation], old, replacement, 1)
+	})
 }
 
 // pageCommands returns the kubectl commands in the code blocks of a page, up to a heading.
