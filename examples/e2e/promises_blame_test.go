@@ -76,7 +76,7 @@ func sickNode(s policyFixture) {
 // undoBesideSickNode returns when all working nodes are back. The budget has room for the sick node, as Kubernetes would need.
 func (s policyFixture) undoBesideSickNode(spec string) {
 	s.t.Helper()
-	s.allowed = append(s.allowed, witness.OverBudget) // with tolerateFailed, the sick node uses no budget
+	s.allowed = append(s.allowed, witness.OverBudget)              // with tolerateFailed, the sick node uses no budget
 	s.installWithSickNode("maxFailed: {pods: 8, deadline: 5m}", 2) // nothing can stop the update before the undo
 	s.change(image("v2"))
 	s.waitForStatus(allButOneReady(8))
