@@ -12,6 +12,7 @@ const (
 	neverReady      behavior = "neverReady"
 	failsOnOldNodes behavior = "failsOnOldNodes"
 	crashes         behavior = "crashes"      // now and then
+	flaps           behavior = "flaps"        // without a restart, and never for a deadline
 	hurtsNode       behavior = "hurtsNode"    // until the pod is deleted
 	wrecksNode      behavior = "wrecksNode"   // until a good pod runs
 	killsKubelet    behavior = "killsKubelet" // until the user removes the pod
@@ -42,10 +43,24 @@ func (c *cluster) disturb() {
 		c.changeNode(n, func(n *node) { n.held = true })
 	case x < 45:
 		c.changeNode(n, func(n *node) { n.fault, n.taint, n.held = up, "", false })
-	case x < 48 || isSick: // a spot node ends, or an autoscaler removes a node
-		if c.nodes = replace(c.nodes, n, nil); len(c.nodes) < 5 {
-			c.join(n.wave, n.pool)
+	case x < 47:
+		for _, p := range c.podsOn(n.name) {
+			p.hangs = true
 		}
+	case x < 48 && c.defects > 0:
+		n.defect = neverReady
+	case x < 49 && c.chance(50): // an outage of a zone
+		for _, o := range filter(c.nodes, func(o *node) bool { return o.zone == n.zone }) {
+			o.fault = unreachable
+		}
+	case x >= 97 || isSick && (n.defect == "" || c.chance(20)): // a spot node ends, or an autoscaler removes a node
+		c.remove(n)
+	}
+}
+
+func (c *cluster) remove(n *node) {
+	if c.nodes = replace(c.nodes, n, nil); len(c.nodes) < 5 {
+		c.join(n.wave, n.pool)
 	}
 }
 
@@ -67,7 +82,7 @@ func (c *cluster) runKubelets() {
 
 // endPods removes most terminating pods whose kubelet answers.
 func (c *cluster) endPods() {
-	for _, p := range filter(c.pods, func(p *pod) bool { return p.deleted != 0 }) {
+	for _, p := range filter(c.pods, func(p *pod) bool { return p.deleted != 0 && !p.hangs }) {
 		if n := c.node(p.node); n != nil && n.state != unreachable && c.chance(60) {
 			c.pods = replace(c.pods, p, nil)
 		}
@@ -100,7 +115,10 @@ func (c *cluster) runPod(old *pod, n *node) {
 	p.cannotPull = !p.runs && n.fault == up
 	p.ready = p.runs && c.now >= p.unreadyUntil && b != neverReady && (b != failsOnOldNodes || n.created > 0) &&
 		(n.state == up || c.staysReady && (n.state == notReady || old.ready && n.since == c.now))
-	if p.ready && b == crashes && c.chance(35) {
+	if n.defect == neverReady || b == flaps && (c.now-p.created)/minute%3 == 0 {
+		p.ready = false
+	}
+	if p.ready && (b == crashes || n.defect == crashes) && c.chance(35) {
 		p.ready, p.restarts = false, p.restarts+1
 	}
 	if p.ready != old.ready {

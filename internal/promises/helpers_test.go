@@ -53,8 +53,15 @@ func replace[T any](list []*T, from, to *T) []*T {
 	return slices.DeleteFunc(list, func(v *T) bool { return v == nil })
 }
 
+func without(set []string, element string) []string {
+	if !slices.Contains(set, element) {
+		return set
+	}
+	return filter(set, func(v string) bool { return v != element })
+}
+
 // with returns the set with one more element, and leaves the argument as it is.
-func with(set []string, element string) []string {
+func with[T comparable](set []T, element T) []T {
 	if slices.Contains(set, element) {
 		return set
 	}

@@ -1,6 +1,10 @@
 package promises_test
 
-import corev1 "k8s.io/api/core/v1"
+import (
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+)
 
 // methodChecker holds the program to what really runs. The cache excuses only what others did and the program cannot know yet.
 type methodChecker struct {
@@ -45,8 +49,42 @@ func (w *world) usesBudget(n *node) bool {
 	if w.serves(w.daemonOn(n.name)) || w.cache.node(n.name).state != up && w.cache.spec.rules.skipDown {
 		return false
 	}
+	if w.isLeftOut(n.name) {
+		return false
+	}
 	seen := w.cache.daemonOn(n.name)
 	return w.hosts[n.name].taken || seen == nil || !seen.ready
+}
+
+func (w *world) canBeSick(name string) bool {
+	return name == w.sick || w.hosts[name].wasBroken || name == w.flaky
+}
+
+// isLeftOut reports whether tolerateFailed frees a node from the budget and the steps. It does not while a gate holds the node.
+func (w *world) isLeftOut(name string) bool {
+	if r := w.cache.spec.rules; r.tolerate == "" || r.gate && w.cache.node(name).gate != "" {
+		return false
+	}
+	why, p := w.user.status.WhyLeftOut(name), w.cache.daemonOn(name)
+	sickOldPod := w.canBeSick(name) && p != nil && p.template != w.cache.spec.template && !p.ready
+	return w.saw("a sick node outside the budget", why == "Sick" || sickOldPod) || w.saw("a tolerated node outside the budget", why == "Tolerated")
+}
+
+// checkBlame checks which nodes the status leaves out, and that the sick node is no evidence against a template.
+func (w *world) checkBlame() {
+	r, status := w.cache.spec.rules, &w.user.status
+	w.check(status.Tolerated <= r.tolerate.of(len(w.nodes)), "too many nodes are tolerated")
+	for _, n := range w.cache.nodes {
+		why := status.WhyLeftOut(n.name)
+		w.check(why != "Sick" || w.canBeSick(n.name), "a node is left out as sick without cause")
+		w.check(why != "Sick" && why != "Tolerated" || !r.gate || n.gate == "", "a held node is left out")
+	}
+	for _, g := range status.NeedHelpBy {
+		if slices.Contains(g.Nodes, w.sick) && status.number > 1 { // the first revision has no earlier pod that shows the sickness
+			held := w.saw("a held sick node", r.gate && g.Reason == "Sick")
+			w.check(held || g.Reason == "PullFailed" || status.Failed > 0 && g.Reason == "Sick", "the update waits for the sick node")
+		}
+	}
 }
 
 // checkStop checks a delete or a patch of a daemon pod.
@@ -73,11 +111,12 @@ func (w *world) checkStop(p *pod) {
 }
 
 func (w *world) checkSteps(r *rules, t *template) {
-	fewest := count(w.nodes, func(n *node) bool { return n.name != w.flaky })
+	fewest := count(w.nodes, func(n *node) bool { return n.name != w.flaky && !w.isLeftOut(n.name) })
+	victims := len(w.victims) - count(w.victims, w.isLeftOut)
 	for i, step := range r.steps {
 		if !w.finished[t] && len(w.proven[t]) < step.of(fewest) {
-			w.saw("a full later step", i > 0 && len(w.victims) == step.of(len(w.nodes)))
-			w.check(len(w.victims) <= step.of(len(w.nodes)), "a step is exceeded")
+			w.saw("a full later step", i > 0 && victims == step.of(len(w.nodes)))
+			w.check(victims <= step.of(len(w.nodes)), "a step is exceeded")
 			return
 		}
 	}
@@ -104,13 +143,28 @@ func (w *world) checkRequest(p *pod) {
 		held := count(w.nodes, isHeld) + 1
 		w.saw("all gates held", held > 1 && held == w.limit())
 		w.check(held <= w.limit(), "too many nodes are held")
+		w.checkSickRequest(p)
+	}
+}
+
+// checkSickRequest checks that the sick node gets its request after the working nodes, because its gate holds it for ever.
+// A step can have chosen it while other pods were broken.
+func (w *world) checkSickRequest(p *pod) {
+	if p.node != w.sick || w.cache.spec.rules.steps != nil {
+		return
+	}
+	w.saw("a sick node gets the last request", true)
+	for _, o := range filter(w.cache.pods, func(o *pod) bool { return o.template != nil && o.template != w.cache.spec.template }) {
+		waits := o.deleted == 0 && o.ready && w.now > o.since+w.minReady && o.request() == "" && !w.canBeSick(o.node)
+		w.check(!waits || !w.isKnownToServe(w.daemonOn(o.node)) || w.daemonOn(o.node).request() != "", "the sick node gets a request before a working node")
 	}
 }
 
 func (w *world) checkEnd() {
 	for _, n := range w.nodes {
 		p := w.daemonOn(n.name)
-		w.check(w.serves(p) && p.template == w.spec.template, "Complete, but a node does not run the template")
+		leftOut := w.saw("an end with a sick node", n.name == w.sick && w.user.status.WhyLeftOut(n.name) == "Sick")
+		w.check(w.serves(p) && p.template == w.spec.template || leftOut && p != nil && p.template == w.spec.template, "Complete, but a node does not run the template")
 		w.check(n.gate == "" || !w.spec.rules.gate, "Complete, but a node is held")
 	}
 	for _, p := range w.pods {

@@ -16,6 +16,7 @@ type host struct {
 	fullUntil int            // the kubelet rejects pull pods
 	prepared  string         // the token for which the gate program has drained the node
 	taken     bool           // the program has stopped the daemon, and none has worked since
+	wasBroken bool           // an old pod was unready, so the node can count as sick
 }
 
 type container struct {
@@ -36,7 +37,7 @@ func (s *store) daemonOn(name string) *pod {
 // serves reports whether the pod really works, and is not about to stop.
 func (w *world) serves(p *pod) bool {
 	return p != nil && p.deleted == 0 && w.containers[p.process].image == p.image() &&
-		p.template.behavior != neverReady && w.now >= p.unreadyUntil && w.node(p.node).state == up
+		p.template.behavior != neverReady && w.now >= p.unreadyUntil && w.node(p.node).state == up && p.node != w.sick
 }
 
 func (w *world) hasImage(node, image string) bool {

@@ -3,6 +3,7 @@ package promises_test
 import (
 	"context"
 	"math/rand/v2"
+	"slices"
 	"testing"
 
 	"github.com/daemonplan/daemonplan/clusterapi"
@@ -29,6 +30,8 @@ func TestMethods(t *testing.T) {
 		"a withdrawn request", "a held node that is down", "a drained pull pod", "a rejected pull", "a pull with CRI-O", "a pull with containerd",
 		"a patch", "a patch by steering", "a patch behind a gate", "a second patch", "an invalid patch", "a conflict of a pod",
 		"a dead container that looks ready", "a replaced unfinished patch", "changed methods",
+		"a sick node outside the budget", "a tolerated node outside the budget", "a held sick node",
+		"a sick node gets the last request", "an end with a sick node",
 	})
 }
 
@@ -39,6 +42,7 @@ type world struct {
 	hosts      map[string]*host
 	containers map[*process]*container
 	flaky      string // the only node that can go down; can be empty
+	sick       string // the node on which no template works, until the status asks for help; can be empty
 }
 
 func (r *rules) withMethods(s policy.Spec) policy.Spec {
@@ -73,7 +77,8 @@ func newWorld(seed int, r *report) *world {
 	first := rules{
 		maxUnavailable: pick[amount](d, "99", "99", "99", "1"), maxFailed: pick(d, 0, 0, 1, 2), deadline: 5 * minute,
 		rollback: d.chance(50), skipDown: d.chance(50), keepStable: !s.steers && d.chance(40), perZone: pick(d, 0, 0, 0, 1),
-		steps: pick(d, nil, []amount{"1"}, []amount{"1", "3"}, []amount{"1", "30%", "60%"}, []amount{"50%"}),
+		steps:    pick(d, nil, []amount{"1"}, []amount{"1", "3"}, []amount{"1", "30%", "60%"}, []amount{"50%"}),
+		tolerate: pick[amount](d, "", "", "", "", "0", "1", "30%"),
 	}
 	if w.chooseMethods(&first); first.steps != nil {
 		first.analysis, first.bake = d.chance(50), pick(d, 0, minute)
@@ -85,6 +90,9 @@ func newWorld(seed int, r *report) *world {
 		w.hosts[c.nodes[i].name] = &host{crio: d.chance(50), images: map[string]int{"v0": longAgo}}
 	}
 	w.flaky = pick(d, "", pick(d, c.nodes...).name)
+	if n := pick(d, c.nodes...); first.tolerate != "" && n.name != w.flaky && d.chance(70) {
+		w.sick = n.name
+	}
 	w.runStock()
 	w.runHosts()
 	return w
@@ -110,7 +118,7 @@ func runMethods(ctx context.Context, seed int, r *report) {
 			}
 			w.sync(ctx)
 		}
-		if done++; tick < calm+2*minute || w.user.phase() != "Complete" {
+		if done++; tick < calm+2*minute || w.user.phase() != "Complete" || len(without(w.user.status.LeftOut, w.sick)) > 0 {
 			done = 0
 		} else if done > 2 {
 			w.checkEnd()
@@ -131,8 +139,9 @@ func (w *world) sync(ctx context.Context) {
 		plan, err := w.decide(o)
 		if err == nil {
 			w.saw(string(plan.Rollout.Phase), true)
-			w.beginSync(plan.Revision.Number)
 			w.logf("%d %v/%d %+v%v", w.now, w.cache.spec.template, plan.Revision.Number, plan.Rollout.Account, w)
+			w.beginSync(plan.Revision.Number)
+			w.checkBlame()
 		}
 		return plan, err
 	})
@@ -159,7 +168,9 @@ func (w *world) interfere() {
 		w.edit(func(s *spec) { s.paused = x < 11 })
 	case x < 27:
 		for _, p := range w.podsOn(n.name) {
-			w.evict(p)
+			if n.name != w.sick || p.template != w.templates[0] { // nothing else shows that the node is sick
+				w.evict(p)
+			}
 		}
 	case x < 30: // one old pod breaks, or all do
 		w.breakPods(pick(w.dice, w.pods, w.podsOn(n.name)))
@@ -173,7 +184,7 @@ func (w *world) interfere() {
 func (w *world) breakPods(pods []*pod) {
 	until := pick(w.dice, w.now+minute, never)
 	for _, p := range filter(pods, func(p *pod) bool { return p.template != w.spec.template }) {
-		p.unreadyUntil = until
+		p.unreadyUntil, w.hosts[p.node].wasBroken = until, true
 	}
 }
 
@@ -189,6 +200,9 @@ func (w *world) calmDown() {
 		w.user.apply(pick(w.dice, w.templates[0], w.user.newTemplate(good, "")))
 	}
 	w.user.followStatus()
+	if slices.Contains(w.user.status.NeedHelp, w.sick) {
+		w.hosts[w.sick].wasBroken, w.sick = true, ""
+	}
 	for _, n := range w.nodes {
 		w.setState(n, up)
 	}
