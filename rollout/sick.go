@@ -73,6 +73,8 @@ func (s *nodeState) isStillSick() bool {
 	switch p := s.updated; {
 	case !s.sick || s.isLost() || s.outage != nil && !s.reached:
 		return false
+	case s.Object == nil && s.isTolerated(): // the removal of a lost node must not free its place in the tolerance
+		return false
 	case s.overdue != "" || s.isCreateLate():
 		return true
 	case p == nil:
