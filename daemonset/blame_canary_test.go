@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/plantest"
@@ -124,6 +125,16 @@ func TestSingleInterruptionsAreNoFlapping(t *testing.T) {
 	l.approve()
 	l.run(20 * time.Minute)
 	l.requireUnattended("")
+}
+
+func TestEvictedPodThatNeverTerminatesIsNamed(t *testing.T) {
+	l := newTimeline(t, 4, 1, production)
+	l.stuck = "n02"
+	p := l.podsOn("n02")[0].DeepCopy()
+	p.DeletionTimestamp = &metav1.Time{Time: l.now}
+	l.putPod(p)
+	l.run(6 * time.Minute)
+	l.requirePhase(rollout.Updating, "does not terminate on these nodes: n02")
 }
 
 func TestOldPodTerminatesAfterOutage(t *testing.T) {

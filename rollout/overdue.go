@@ -19,7 +19,7 @@ func (s *nodeState) readOverdue() {
 	case !s.reached || s.sharesOutage():
 	case unsteady && s.lastChange().After(since.Add(s.deadline())):
 		s.overdue = Flapping
-	case s.updated != nil || s.outdated != nil || !slices.ContainsFunc(s.Pods, s.blocksReplacement):
+	case !s.hangs() || !slices.ContainsFunc(s.Pods, s.isPartOfUpdate):
 	case s.outage != nil:
 		s.overdue = NodeLost
 	default:
@@ -30,10 +30,15 @@ func (s *nodeState) readOverdue() {
 // isOverdue reports whether the update waits for an overdue node.
 func (s *nodeState) isOverdue() bool { return s.overdue != "" && !s.isExcused() }
 
-// blocksReplacement reports whether the update waits for a pod that does not terminate. An eviction of a stable pod is no part of
-// an update, but an undo must replace the pod that the undone attempt has deleted.
-func (s *nodeState) blocksReplacement(p Pod) bool {
-	return (!p.Updated || !s.attempt.IsWayBack() || p.deletedAt().Before(s.attempt.Record.Started)) && s.terminatesTooLong(&p)
+// hangs reports whether the node gets no new pod, because its only pods do not terminate.
+func (s *nodeState) hangs() bool {
+	return s.updated == nil && s.outdated == nil && slices.ContainsFunc(s.Pods, func(p Pod) bool { return s.terminatesTooLong(&p) })
+}
+
+// isPartOfUpdate is false for a terminating pod of the stable revision that was evicted. An undo must still replace the pod that
+// the undone attempt has deleted.
+func (s *nodeState) isPartOfUpdate(p Pod) bool {
+	return !p.Updated || !s.attempt.IsWayBack() || p.deletedAt().Before(s.attempt.Record.Started)
 }
 
 // terminatesTooLong reports whether a terminating pod still exists a deadline after its grace period. A node that returns
