@@ -115,6 +115,18 @@ func TestUpdateWithoutProgressIsStalled(t *testing.T) {
 	}
 }
 
+func TestOldPodThatFlapsMakesItsNodeSick(t *testing.T) {
+	l := newTimeline(t, 4, 1, production)
+	l.status = func(p *corev1.Pod) string {
+		return map[bool]string{true: "unready", false: "ready"}[p.Spec.NodeName == "n02" && l.now.Second() < 40]
+	}
+	l.run(time.Minute)
+	l.release("v2")
+	l.run(45 * time.Minute)
+	require.Len(t, l.nodesWith("v2"), 4)
+	l.requireUnattended("Sick=n02")
+}
+
 func TestSingleInterruptionsAreNoFlapping(t *testing.T) {
 	l := newTimeline(t, 4, 1, production+", approval: manual")
 	l.release("v2")

@@ -88,10 +88,11 @@ func (a *advance) fillPools() {
 	var removed, added []*policyResult
 	var unstarted, spares map[Digest][]*policyResult
 	for p := range a.poolsOf(a.in.Attempt) {
+		keep := toInt(p.nodes[isOldAndStarted] == 0 && p.size > 0) // new nodes alone prove little
 		switch missing := p.size - p.nodes[isMember]; {
-		case missing < 0 && p.nodes[isUnstarted] > 0:
+		case missing < 0 && p.nodes[isUnstarted] > keep:
 			members := a.best(&unstarted, isUnstarted)[p.id]
-			removed = append(removed, members[max(0, len(members)+missing):]...)
+			removed = append(removed, members[max(keep, len(members)+missing):]...)
 		case missing > 0 && p.nodes[spare] > 0 && p.choicesLeft() > 0 && !p.hasOnlySickLeft():
 			added = append(added, p.take(a.best(&spares, spare)[p.id])...)
 		}

@@ -1,6 +1,7 @@
 package rollout
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -14,10 +15,9 @@ const maxUnsteady = 200
 
 // readOverdue sets overdue.
 func (s *nodeState) readOverdue() {
-	since, unsteady := s.unsteadySince()
 	switch {
 	case !s.reached || s.sharesOutage():
-	case unsteady && s.lastChange().After(since.Add(s.deadline())):
+	case s.flaps():
 		s.overdue = Flapping
 	case !s.hangs() || !slices.ContainsFunc(s.Pods, s.isPartOfUpdate):
 	case s.outage != nil:
@@ -47,29 +47,46 @@ func (s *nodeState) terminatesTooLong(p *Pod) bool {
 	return s.hasCome(later(p.Object.DeletionTimestamp.Time, s.readyChanged()).Add(s.deadline()))
 }
 
-// lastChange returns when the readiness of the node or of its updated pod last changed.
-func (s *nodeState) lastChange() time.Time {
-	return later(ReadyChanged(s.updated.Object), s.readyChanged())
+// flaps reports whether the readiness of the node or its pod has changed again, a deadline after Record.Unsteady noted it.
+func (s *nodeState) flaps() bool {
+	since, unsteady := s.unsteadySince()
+	return unsteady && s.lastChange().After(since.Add(s.deadline()))
 }
 
-// waitsForSteadyPod reports whether the update waits until the updated pod is available, or has baked in the open stage.
+// oldPodFlaps reports whether an untouched pod is between two moments of readiness that never make it available. It counts as broken.
+func (s *nodeState) oldPodFlaps() bool {
+	return !s.isTouched() && s.outdated.Health == NotReady && s.flaps()
+}
+
+// newestPod returns the updated pod, or else the outdated one. The result can be nil.
+func (s *nodeState) newestPod() *Pod { return cmp.Or(s.updated, s.outdated) }
+
+// lastChange returns when the readiness of the node or of its newest pod last changed.
+func (s *nodeState) lastChange() time.Time {
+	return later(ReadyChanged(s.newestPod().Object), s.readyChanged())
+}
+
+// waitsForSteadyPod reports whether the newest pod must still become available, or bake in the open stage.
 func (s *nodeState) waitsForSteadyPod() bool {
+	if s.updated == nil {
+		return s.outdated != nil && s.works() && !s.outdated.available()
+	}
 	stage := s.attempt.openStage()
 	bakes := s.terms.Pending && !s.terms.Until.IsZero() && stage != nil && s.belongsTo(stage)
-	return s.updated != nil && (bakes || !s.works() || !s.updated.available())
+	return bakes || !s.works() || !s.updated.available()
 }
 
 // unsteadySince returns the time of the node in Record.Unsteady. It returns false once the pod is steady or was replaced.
 func (s *nodeState) unsteadySince() (time.Time, bool) {
 	since, ok := s.attempt.Record.Unsteady[s.digest]
-	return since, ok && s.waitsForSteadyPod() && !UpdatedAt(s.updated.Object).After(since)
+	return since, ok && s.waitsForSteadyPod() && !UpdatedAt(s.newestPod().Object).After(since)
 }
 
 // becameReadyAgain reports whether the node or its updated pod has become ready again. Within the first deadline of a pod, that would
 // be an ordinary start. On the way back, only pods younger than three deadlines count, so that a restart long after
 // the update needs no write of the record.
 func (s *nodeState) becameReadyAgain() bool {
-	if !s.reached || !s.works() || !s.waitsForSteadyPod() || s.isExcused() {
+	if !s.reached || s.updated == nil || !s.works() || !s.waitsForSteadyPod() || s.isExcused() {
 		return false
 	}
 	recovered := s.lastChange()
@@ -85,15 +102,19 @@ func (s *nodeState) addOverdueFacts(f *facts) {
 	f.set(isOverdue, s.isOverdue())
 	f.set(isUnsteady, listed)
 	f.set(turnsUnsteady, !listed && s.becameReadyAgain())
+	f.set(oldTurnsUnsteady, !listed && !s.sick && !s.isTouched() && s.works() && s.outdated.Health == Ready)
 }
 
 // noteUnsteady updates Record.Unsteady. A pod shows only its last change, so the record must remember an earlier one.
 func (a *advance) noteUnsteady() {
-	r := &a.next
-	if a.nodes[isUnsteady] == len(r.Unsteady) && (a.nodes[turnsUnsteady] == 0 || len(r.Unsteady) >= maxUnsteady) {
+	r, turns := &a.next, turnsUnsteady
+	if a.nodes[turns] == 0 && a.nodes[isDisrupted] == 0 && a.usesBudget >= a.in.budget() { // old pods matter only if they block the update
+		turns = oldTurnsUnsteady
+	}
+	if a.nodes[isUnsteady] == len(r.Unsteady) && (a.nodes[turns] == 0 || len(r.Unsteady) >= maxUnsteady) {
 		return
 	}
-	kept, added := digestsOf(a.with(isUnsteady)), a.with(turnsUnsteady)
+	kept, added := digestsOf(a.with(isUnsteady)), a.with(turns)
 	slices.SortFunc(added, func(x, y *policyResult) int { return strings.Compare(x.name, y.name) })
 	next := map[Digest]time.Time{}
 	for _, n := range added[:min(len(added), max(0, maxUnsteady-len(kept)))] {

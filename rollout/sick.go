@@ -26,7 +26,7 @@ func (s *nodeState) showsSickness() bool {
 	case s.updated != nil:
 		return s.attempt.IsWayBack() && UpdatedAt(s.updated.Object).Before(r.Started) && s.failsOnReadyNode(s.updated)
 	case s.outdated != nil:
-		return (s.isStable(s.outdated) || r.Previous != "" && s.outdated.hash() == r.Previous) && s.failsOnReadyNode(s.outdated)
+		return (s.isStable(s.outdated) || r.Previous != "" && s.outdated.hash() == r.Previous) && (s.failsOnReadyNode(s.outdated) || s.oldPodFlaps())
 	}
 	return slices.ContainsFunc(s.Pods, func(p Pod) bool { return p.deletedAt().Before(r.Started) && s.terminatesTooLong(&p) })
 }

@@ -115,7 +115,7 @@ func (c *cluster) runPod(old *pod, n *node) {
 	p.cannotPull = !p.runs && n.fault == up
 	p.ready = p.runs && c.now >= p.unreadyUntil && b != neverReady && (b != failsOnOldNodes || n.created > 0) &&
 		(n.state == up || c.staysReady && (n.state == notReady || old.ready && n.since == c.now))
-	if n.defect == neverReady || b == flaps && (c.now-p.created)/minute%3 == 0 {
+	if n.defect == neverReady || b == flaps && (c.now-p.created)/minute%3 == 0 && c.chance(85) { // two pods must not take turns for ever
 		p.ready = false
 	}
 	if p.ready && (b == crashes || n.defect == crashes) && c.chance(35) {
