@@ -86,8 +86,21 @@ func TestNodeFallsSickDuringTheBake(t *testing.T) {
 	l.release("v2")
 	l.run(3 * time.Minute)
 	l.sicken("n03")
+	l.requirePhase("CanaryIncomplete", "left out: n03 (Sick")
 	l.run(20 * time.Minute)
 	l.requireUnattended("Sick=n03")
+}
+
+func TestPolicyIsAddedBesideSickNode(t *testing.T) {
+	ds := plantest.DaemonSet("demo/agent")
+	ds.Annotations = map[string]string{policy.Annotation: "{" + production + "}"}
+	s := plantest.Snapshot(ds, ds, plantest.Node("a"), plantest.Pod(ds, "a"), plantest.Node("b"), plantest.Pod(ds, "b"),
+		plantest.Node("c"), plantest.Pod(ds, "c", plantest.NotReady()))
+	s.Objects.Revisions[0].CreationTimestamp.Time = s.Now.Add(-24 * time.Hour)
+	s.Now = s.Now.Add(time.Hour)
+	plan, err := daemonset.Compute(s, daemonset.Options{Policy: policy.FromAnnotation(policy.Annotation)})
+	require.NoError(t, err)
+	require.Contains(t, plan.Rollout.String(), "Complete: The update is complete. Nodes that are left out: c (Sick")
 }
 
 func TestSickNodeHidesNoBadRelease(t *testing.T) {

@@ -59,5 +59,7 @@ func (s *nodeState) isCreateLate() bool {
 	if !ok && s.isWithoutPod() {
 		s.hasCome(r.LastAwaited.Add(deadline)) // then Await can add the node
 	}
-	return ok && s.expectsPod() && s.hasCome(since.Add(deadline))
+	// A node can get the stable template instead. The record shows that only after the next plan.
+	gotStablePod := r.KeepStable && s.outdated != nil && !s.outdated.Object.CreationTimestamp.Time.Before(since)
+	return ok && !gotStablePod && s.expectsPod() && s.hasCome(since.Add(deadline))
 }

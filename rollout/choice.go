@@ -105,18 +105,23 @@ func (a *advance) fillPools() {
 // best returns the nodes of a fact by pool, with the best members first. It fills the cache once.
 //
 // A new node proves little. A sick node cannot show that the template is bad, so it comes last, unless no working node can update
-// because the budget is full. A pod that another release has broken has nothing to lose.
+// because the budget is full. A pod that another release has broken has nothing to lose. Its node still comes late if the update
+// could tolerate it, because a canary is never tolerated.
 func (a *advance) best(cache *map[Digest][]*policyResult, f fact) map[Digest][]*policyResult {
 	if *cache != nil {
 		return *cache
 	}
-	nodes, sickLast := a.with(f), 1
-	if a.in.Attempt.Rules.Tolerate == nil && a.usesBudget >= a.in.budget() {
-		sickLast = -1
+	const first, last = 1, -1
+	nodes, sick, broken := a.with(f), last, first
+	switch tolerates, full := a.in.Attempt.Rules.Tolerate != nil, a.usesBudget >= a.in.budget(); {
+	case full && !tolerates:
+		sick = first
+	case !full && tolerates && a.tolerance() > 0:
+		broken = last
 	}
 	slices.SortFunc(nodes, func(x, y *policyResult) int {
-		return cmp.Or(-prefer(isNew, x, y), prefer(isReached, x, y), -sickLast*prefer(isSick, x, y), prefer(isKnownSick, x, y),
-			-sickLast*prefer(isDoubtful, x, y), prefer(isBroken, x, y), cmp.Compare(x.terms.Rank, y.terms.Rank), strings.Compare(x.name, y.name))
+		return cmp.Or(last*prefer(isNew, x, y), prefer(isReached, x, y), sick*prefer(isSick, x, y), prefer(isKnownSick, x, y),
+			sick*prefer(isDoubtful, x, y), broken*prefer(isBroken, x, y), cmp.Compare(x.terms.Rank, y.terms.Rank), strings.Compare(x.name, y.name))
 	})
 	*cache = map[Digest][]*policyResult{}
 	for _, n := range nodes {

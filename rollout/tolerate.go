@@ -53,6 +53,9 @@ func (s *nodeState) comesOrGoes() Reason {
 	return ""
 }
 
+// isSickAndWaits reports whether a sick node is outside the budget before the update touches it. The account names it already.
+func (s *nodeState) isSickAndWaits() bool { return s.tolerates() && s.hasSickOldPod() && !s.held }
+
 // yieldsGate reports whether a sick node gets its request after the working nodes. Its gate would wait for a working pod for ever.
 func (s *nodeState) yieldsGate() bool {
 	return s.tolerates() && s.sick && s.attempt.Rules.Method.Gate != "" && !s.isTouched() && !s.held && !s.chosen
@@ -144,6 +147,8 @@ func (s *nodeState) whyLeftOut() Reason {
 	switch {
 	case s.isExcused():
 		return s.blame.why
+	case s.isSickAndWaits():
+		return Sick
 	case s.takesPart():
 		return s.comesOrGoes()
 	case s.outage != nil:

@@ -38,7 +38,8 @@ func (k *checker) canLeaveOut(s *site, why rollout.Reason) bool {
 	passes := k.tolerate != "" && k.account.Stable == k.revision.Hash && s.outdated == nil && !k.fails(s)
 	switch why {
 	case "Sick":
-		return k.stillSick(s) && (k.tolerate != "" || !k.candidate(s))
+		untouched := k.tolerate != "" && k.maySick(s) && s.works() && s.updated == nil && s.outdated != nil && !k.available(s.outdated)
+		return untouched || k.stillSick(s) && (k.tolerate != "" || !k.candidate(s))
 	case "Tolerated":
 		return k.tolerate != "" && k.isTolerated(s)
 	case "NodeNew":
