@@ -56,7 +56,8 @@ func (k *checker) canLeaveOut(s *site, why rollout.Reason) bool {
 func (k *checker) canNeedHelp(s *site, why rollout.Reason) bool {
 	switch why {
 	case "Sick":
-		return k.stillSick(s) && (k.tolerate == "" || slices.Contains(k.blamed, s.name))
+		blamed := slices.Contains(k.blamed, s.name) // it has failed before it turned out to be sick
+		return k.stillSick(s) && k.tolerate == "" || blamed && k.canLeaveOut(s, why)
 	case "StuckTerminating":
 		return k.stuck(s)
 	case "Flapping":
