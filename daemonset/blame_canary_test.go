@@ -18,7 +18,7 @@ import (
 func TestBakeSaysUntilWhen(t *testing.T) {
 	l := newTimeline(t, 4, 1, production)
 	l.release("v2")
-	l.runUntil("v2", 1)
+	l.runUntil(1)
 	until := l.now.Add(10*time.Second + 10*time.Minute)
 	l.run(time.Minute)
 	l.requirePhase("CanaryIncomplete", "baking until "+until.Format(time.RFC3339))

@@ -164,10 +164,10 @@ func (l *timeline) run(d time.Duration) {
 	}
 }
 
-// runUntil runs until this many nodes have a pod with the image.
-func (l *timeline) runUntil(image string, nodes int) {
+// runUntil runs until this many nodes have a pod of v2.
+func (l *timeline) runUntil(nodes int) {
 	l.t.Helper()
-	for steps := 0; len(l.nodesWith(image)) < nodes; steps++ {
+	for steps := 0; len(l.nodesWith("v2")) < nodes; steps++ {
 		require.Less(l.t, steps, 500, l.plan.Rollout.String())
 		l.run(10 * time.Second)
 	}

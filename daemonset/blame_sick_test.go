@@ -135,7 +135,7 @@ func TestSickNodeThatGoesDownFails(t *testing.T) {
 	l := newTimeline(t, 8, 1, production)
 	l.sicken("n07")
 	l.release("v2")
-	l.runUntil("v2", 3)
+	l.runUntil(3)
 	l.setNode("n07", corev1.ConditionUnknown)
 	l.run(6 * time.Minute)
 	require.True(t, l.rollback)
@@ -181,7 +181,7 @@ func TestUndoBesideNodeThatCausedIt(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			l := newTimeline(t, 8, 2, rollsBack)
 			l.release("v2")
-			l.runUntil("v2", 6)
+			l.runUntil(6)
 			undone := l.now
 			l.status = func(p *corev1.Pod) string {
 				isNewV1 := p.Spec.Containers[0].Image == "v1" && p.CreationTimestamp.After(undone)
@@ -226,7 +226,7 @@ func TestRestartsOfBootsMakeNoNodeSick(t *testing.T) {
 	l.run(time.Minute)
 	l.crashOn(func(_, image string) bool { return image == "v2" })
 	l.release("v2")
-	l.runUntil("v2", 1)
+	l.runUntil(1)
 	l.run(5 * time.Minute)
 	require.True(t, l.rollback)
 }

@@ -180,18 +180,32 @@ func (s *nodeState) poolOf() Digest {
 }
 
 func (s *nodeState) addChoiceFacts(f *facts, stage *Stage) {
-	// A node that only loses its pod is no test of the new template.
-	tests := s.takesPart() && !s.isExcused() && (s.Role != OnlyStable || s.desired == 0)
-	fit := tests && (s.reached || s.requested || s.canStart())
-	working := s.works() && !s.sick && !s.ShuttingDown
+	fit := s.testsTemplate() && (s.reached || s.requested || s.canStart())
 	f.set(isChosen, s.chosen)
 	f.set(isDesired, s.Eligible || s.reached)
-	f.set(isNeeded, tests && (stage.PerLabel == "" || working || s.chosen))
-	f.set(isSpare, fit && !s.chosen)
-	f.set(isSickSpare, f.has(isSpare) && s.sick)
-	f.set(isReachedSpare, f.has(isSpare) && s.reached && !s.Missing && !f.has(isNew))
-	f.set(isDoubtful, s.works() && s.outdated != nil && s.outdated.Health == NotReady && s.isStable(s.outdated))
+	f.set(isNeeded, s.isNeeded(stage))
 	f.set(isUnfit, !fit && s.chosen && !s.isExcused())
+	f.set(isDoubtful, s.isDoubtful())
+	if fit && !s.chosen {
+		f.set(isSpare, true)
+		f.set(isSickSpare, s.sick)
+		f.set(isReachedSpare, s.reached && !s.Missing && !s.isNew())
+	}
+}
+
+// testsTemplate is false for a node that only loses its pod.
+func (s *nodeState) testsTemplate() bool {
+	return s.takesPart() && !s.isExcused() && (s.Role != OnlyStable || s.desired == 0)
+}
+
+// isNeeded is true for all nodes that test the template. In a pool, only members and working nodes count, so that a pool
+// without them does not block.
+func (s *nodeState) isNeeded(stage *Stage) bool {
+	return s.testsTemplate() && (stage.PerLabel == "" || s.chosen || s.works() && !s.sick && !s.ShuttingDown)
+}
+
+func (s *nodeState) isDoubtful() bool {
+	return s.works() && s.outdated != nil && s.outdated.Health == NotReady && s.isStable(s.outdated)
 }
 
 // addBakeFacts needs the facts about members.

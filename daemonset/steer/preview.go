@@ -67,20 +67,22 @@ func Combine(controller, steering daemonset.Plan) daemonset.Plan {
 		}
 	}
 	for i := range plan.Nodes {
-		n := &plan.Nodes[i]
-		report, ok := steering.Node(n.Name)
-		if !ok { // the plan of a Planner has no reports
-			continue
-		}
-		n.Exempt, n.Method, n.Analysis = report.Exempt, report.Method, report.Analysis
-		// Only the program that steers recognizes the outdated pods of an earlier DaemonSet.
-		orphans := !slices.EqualFunc(n.Pods, report.Pods, func(a, b daemonset.PodReport) bool { return a.Updated == b.Updated })
-		if orphans {
-			n.Pods = report.Pods
-		}
-		if n.Reason == daemonset.UpdateOnDelete || n.Reason == "" && (orphans || report.Reason == daemonset.GateHeld) {
-			n.Reason, n.Until = report.Reason, report.Until
+		if report, ok := steering.Node(plan.Nodes[i].Name); ok { // the plan of a Planner has no reports
+			combineReports(&plan.Nodes[i], &report)
 		}
 	}
 	return plan
+}
+
+// combineReports adds what steering knows about a node to the report of the DaemonSet controller.
+func combineReports(n, steering *daemonset.NodeReport) {
+	n.Exempt, n.Method, n.Analysis = steering.Exempt, steering.Method, steering.Analysis
+	// Only the program that steers recognizes the outdated pods of an earlier DaemonSet.
+	orphans := !slices.EqualFunc(n.Pods, steering.Pods, func(a, b daemonset.PodReport) bool { return a.Updated == b.Updated })
+	if orphans {
+		n.Pods = steering.Pods
+	}
+	if n.Reason == daemonset.UpdateOnDelete || n.Reason == "" && (orphans || steering.Reason == daemonset.GateHeld) {
+		n.Reason, n.Until = steering.Reason, steering.Until
+	}
 }

@@ -4,13 +4,12 @@ import (
 	"slices"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/internal/advice"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
 // IsBaking reports whether only the bake time keeps the open stage from passing. The rollout can be nil.
-func IsBaking(r *daemonset.Rollout) bool {
-	return r != nil && !r.BakingUntil.IsZero() && (r.Phase == rollout.Updating || r.Phase == rollout.Phase(rollout.CanaryIncomplete))
-}
+func IsBaking(r *daemonset.Rollout) bool { return r != nil && advice.IsBaking(&r.Account) }
 
 // HasFailed reports whether the update is stalled, and not only because its policy or record is unusable. The rollout can be nil.
 func HasFailed(r *daemonset.Rollout) bool {
