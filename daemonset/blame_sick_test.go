@@ -212,6 +212,27 @@ func TestVictimsOfUndoneReleaseAreNotSick(t *testing.T) {
 	require.Empty(t, l.plan.Rollout.LeftOut)
 }
 
+func TestSuspectThatOnlyACustomPolicyFailsEndsThePlan(t *testing.T) {
+	l := newTimeline(t, 4, 2, "maxFailed: {pods: 1, deadline: 5m}")
+	l.crashOn(func(node, image string) bool { return image == "v2" && node == "n00" })
+	l.release("v2")
+	l.run(2 * time.Minute)
+	evaluations := 0
+	failing := rollout.Policy{Node: func(n *corev1.Node, _ []rollout.Pod, _ time.Time) rollout.Terms {
+		evaluations++
+		require.Less(t, evaluations, 10_000, "the record changes for ever")
+		return rollout.Terms{Failed: n.Name == "n00"}
+	}}
+	l.release("v1")
+	l.run(20 * time.Second)
+	l.runKubelets()
+	s := l.planner.Snapshot()
+	s.Now = l.now.Add(time.Hour)
+	plan, err := daemonset.Compute(s, daemonset.Options{Policy: policy.ForAll(policy.MaxFailed(1, 5*time.Minute, false), failing)})
+	require.NoError(t, err)
+	require.Equal(t, 1, plan.Rollout.Failed)
+}
+
 func TestRestartsOfBootsMakeNoNodeSick(t *testing.T) {
 	l := newTimeline(t, 4, 1, production)
 	for name := range l.nodes {

@@ -116,7 +116,8 @@ func (a *advance) noteSick() {
 func (a *advance) noteSuspects() {
 	switch r := &a.next; {
 	case a.nodes[failsAgain] > 0 && a.nodes[isProof] > 0 && len(r.Sick) < maxSick:
-		r.Sick = sortedSet(slices.Concat(r.Sick, firstDigests(a.with(failsAgain), maxSick-len(r.Sick))))
+		sick := firstDigests(a.with(failsAgain), maxSick-len(r.Sick))
+		r.Sick, r.Suspects = sortedSet(slices.Concat(r.Sick, sick)), without(r.Suspects, sick)
 	case a.nodes[staysSuspect] < len(r.Suspects):
 		r.Suspects = digestsOf(a.with(staysSuspect))
 	case a.nodes[isNewSuspect] > 0 && len(r.Suspects) < maxListed:
