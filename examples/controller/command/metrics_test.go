@@ -4,11 +4,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/daemonplan/daemonplan/rollout/policy"
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
-	"github.com/daemonplan/daemonplan/rollout/policy"
 )
 
 func TestLeftOutNodesMetric(t *testing.T) {
