@@ -112,7 +112,9 @@ func (k *checker) followBaked() {
 		}
 	}
 	k.victims = filter(k.victims, func(name string) bool {
-		return !k.saw("a removed baked canary", k.hasLeft(k.site(name)) && slices.Contains(k.hasBaked, name))
+		s := k.site(name)
+		removedSick := s.node == nil && k.stillSick(s) // the update has not harmed it
+		return !removedSick && !k.saw("a removed baked canary", k.hasLeft(s) && slices.Contains(k.hasBaked, name))
 	})
 }
 
