@@ -116,7 +116,7 @@ func (s policyFixture) reclaimUpdatedNode(spec string) (node string) {
 	s.change(image("v2"))
 	s.waitForStatus(status{desired: 6, current: 6, ready: 6, available: 6, updated: 3})
 	s.waitForPhase(steer.PartitionReached)
-	node = s.nodesWith("v2")[2]
+	node = s.nodesWithV2()[2]
 	s.crashNode(s.pods()[node])
 	s.change(s.withPolicy(fmt.Sprintf(halfway, "2s")))
 	return node

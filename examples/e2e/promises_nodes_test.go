@@ -126,11 +126,11 @@ func (s *fixture) annotatePod(pod corev1.Pod, key, value string) {
 	require.NoError(s.t, err)
 }
 
-// nodesWith returns the sorted names of the nodes whose pod has this image tag.
-func (s *fixture) nodesWith(version string) (names []string) {
+// nodesWithV2 returns the sorted names of the nodes whose pod has the image tag v2.
+func (s *fixture) nodesWithV2() (names []string) {
 	s.t.Helper()
 	for name, pod := range s.pods() {
-		if strings.HasSuffix(pod.Spec.Containers[0].Image, ":"+version) {
+		if strings.HasSuffix(pod.Spec.Containers[0].Image, ":v2") {
 			names = append(names, name)
 		}
 	}

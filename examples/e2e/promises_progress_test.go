@@ -72,7 +72,7 @@ func bakedCanariesRemoved(s policyFixture) {
 	}
 	for removed := range int32(2) {
 		awaitApproval(5 - removed)
-		s.scaleDown(s.pods()[s.nodesWith("v2")[0]])
+		s.scaleDown(s.pods()[s.nodesWithV2()[0]])
 	}
 	s.follow(awaitApproval(3))
 	s.waitForPhase(steer.Complete)
@@ -114,10 +114,10 @@ func canaryPerPool(s policyFixture) {
 	since := s.change(image("v2")).ResourceVersion
 	s.waitForStatus(status{desired: 9, current: 9, ready: 9, available: 9, updated: 3})
 	s.waitUntilIdle()
-	assert.Equal(s.t, []string{s.node(0), s.node(3), s.node(6)}, s.nodesWith("v2"))
+	assert.Equal(s.t, []string{s.node(0), s.node(3), s.node(6)}, s.nodesWithV2())
 	assert.Equal(s.t, 1, s.worst(since), "the canaries stay within the budget")
 	var lastReady time.Time
-	for _, node := range s.nodesWith("v2") {
+	for _, node := range s.nodesWithV2() {
 		if ready := rollout.ReadyChanged(new(s.pods()[node])); ready.After(lastReady) {
 			lastReady = ready
 		}
@@ -137,6 +137,6 @@ func crashInOnePool(s policyFixture) {
 	s.waitForStatus(status{desired: 9, current: 9, ready: 8, available: 8, unavailable: 1, updated: 3})
 	assert.Contains(s.t, s.settlesIn(steer.TooManyFailed), s.node(3))
 	s.assertConditions(stalled)
-	assert.Equal(s.t, []string{s.node(0), s.node(3), s.node(6)}, s.nodesWith("v2"))
+	assert.Equal(s.t, []string{s.node(0), s.node(3), s.node(6)}, s.nodesWithV2())
 	assert.Equal(s.t, 3, s.replacements())
 }
