@@ -3,7 +3,7 @@ module github.com/daemonplan/daemonplan/examples/goldentest
 go 1.26.0
 
 require (
-	github.com/daemonplan/daemonplan v0.0.0-20261225205102-30d77c6235ef
+	github.com/daemonplan/daemonplan v0.0.0-20261225210355-628a461d4233
 	k8s.io/api v0.37.2
 )
 
