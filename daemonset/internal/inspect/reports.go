@@ -21,10 +21,12 @@ func WithReports(s daemonset.Snapshot, p daemonset.Plan, o daemonset.Options) da
 	if s.Now.IsZero() { // as in Planner.Snapshot before the first plan
 		s.Now = time.Unix(1, 0)
 	}
+	if p.Rollout != nil || p.Reason != "" { // a plan with a reason ends before the rollout, but its policy decides which pods are updated
+		o.Policy = steer.OptionsFor(s.Objects.DaemonSet, o).Plan.Policy
+	}
 	wait := daemonset.BudgetExhausted
 	if r := p.Rollout; r != nil {
-		o.Policy, o.Steer = steer.OptionsFor(s.Objects.DaemonSet, o).Plan.Policy, r.Steered
-		wait = cmp.Or(daemonset.Reason(r.Reason), wait)
+		o.Steer, wait = r.Steered, cmp.Or(daemonset.Reason(r.Reason), wait)
 	}
 	o.NoNodeReports = false
 	full, err := daemonset.Compute(s, shownOptions(p, o))
