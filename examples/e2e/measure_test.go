@@ -106,9 +106,11 @@ func newMeasuredFixture(t *testing.T, plane *controlplane.Plane, controller cont
 	return &measuredFixture{fixture: s, user: controller.user.Name}
 }
 
-// waitForNodes returns when the nodes have no taints. The control plane has then finished its work on new nodes.
+// waitForNodes returns when the nodes are ready and have no taints. The control plane has then finished its work on new nodes.
+// Taints alone do not show this, because a node has none until its kubelet has reported.
 func (s *fixture) waitForNodes(nodes int) {
 	s.t.Helper()
+	isReady := func(c corev1.NodeCondition) bool { return c.Type == corev1.NodeReady && c.Status == corev1.ConditionTrue }
 	s.eventually("the nodes are ready", func() (bool, string) {
 		list, err := s.client.CoreV1().Nodes().List(s.ctx, metav1.ListOptions{LabelSelector: pool + "=" + s.ns})
 		if err != nil {
@@ -116,7 +118,7 @@ func (s *fixture) waitForNodes(nodes int) {
 		}
 		ready := 0
 		for _, node := range list.Items {
-			if len(node.Spec.Taints) == 0 {
+			if len(node.Spec.Taints) == 0 && slices.ContainsFunc(node.Status.Conditions, isReady) {
 				ready++
 			}
 		}

@@ -93,6 +93,9 @@ func (r *methodRunner) downtime(t *testing.T) {
 	t.Helper()
 	with, fast := r.start(t, 1, "prePull: true")
 	without, slow := r.start(t, 1, "canary: {nodes: 1}")
+	with.waitUntilIdle()
+	with.waitForNodes(1) // the pod and its node must be ready now, or the update is a repair and does not wait for a pull
+	with.waitForEnd()
 	with.change(image("v2-90s"))
 	without.change(image("v2-90s"))
 	for _, node := range slices.Concat(fast, slow) {
@@ -101,7 +104,7 @@ func (r *methodRunner) downtime(t *testing.T) {
 	with.waitForEnd()
 	without.waitForEnd()
 	t.Logf("downtime: %v with pre-pull, %v without", fast[0].downtime(), slow[0].downtime())
-	assert.LessOrEqual(t, fast[0].downtime(), slow[0].downtime()/20)
+	assert.LessOrEqual(t, fast[0].downtime(), slow[0].downtime()/20, "%v\n%s", fast[0].journal(), with.kubectl("", "get", "events"))
 }
 
 func (r *methodRunner) inPlace(t *testing.T) {
