@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"go/constant"
 	"go/types"
+	"math"
 	"os"
 	"reflect"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -44,12 +46,20 @@ func visibleNames(s source) []string {
 	for _, object := range s.info.Defs {
 		switch o := object.(type) {
 		case *types.Const:
-			names = append(names, "const "+o.Name()+" "+o.Val().ExactString())
+			names = append(names, "const "+o.Name()+" "+valueOf(o))
 		case *types.TypeName:
 			names = append(names, jsonKeys(o)...)
 		}
 	}
 	return names
+}
+
+// valueOf returns the same text on all architectures.
+func valueOf(c *types.Const) string {
+	if value := c.Val().ExactString(); value != strconv.Itoa(math.MaxInt) {
+		return value
+	}
+	return "math.MaxInt"
 }
 
 func jsonKeys(name *types.TypeName) []string {
