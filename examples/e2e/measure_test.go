@@ -110,7 +110,9 @@ func newMeasuredFixture(t *testing.T, plane *controlplane.Plane, controller cont
 // Taints alone do not show this, because a node has none until its kubelet has reported.
 func (s *fixture) waitForNodes(nodes int) {
 	s.t.Helper()
-	isReady := func(c corev1.NodeCondition) bool { return c.Type == corev1.NodeReady && c.Status == corev1.ConditionTrue }
+	isReady := func(c corev1.NodeCondition) bool {
+		return c.Type == corev1.NodeReady && c.Status == corev1.ConditionTrue
+	}
 	s.eventually("the nodes are ready", func() (bool, string) {
 		list, err := s.client.CoreV1().Nodes().List(s.ctx, metav1.ListOptions{LabelSelector: pool + "=" + s.ns})
 		if err != nil {
