@@ -3,7 +3,7 @@ module github.com/daemonplan/daemonplan/examples/goldentest
 go 1.26.0
 
 require (
-	github.com/daemonplan/daemonplan v0.0.0-20261225231509-2d204c5b4bd8
+	github.com/daemonplan/daemonplan v0.0.0-20261226005641-3b85a693f67e
 	k8s.io/api v0.37.2
 )
 
