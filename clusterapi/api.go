@@ -38,6 +38,14 @@ type PodUpdater interface {
 	UpdatePod(ctx context.Context, pod daemonset.Ref, strategicPatch []byte) (*corev1.Pod, error)
 }
 
+// PullObserver is an optional part of a [ClusterAPI], for policies with prePull or inPlace. With it, the outdated pod becomes the
+// controller of its pull pod. Without it, pull pods have no controller, and kubectl drain needs --force while one is unfinished.
+// A type that wraps a ClusterAPI should pass this method on.
+type PullObserver interface {
+	// ObservesPulls reports whether Observe returns the pods with [daemonset.PullLabel], even if they have a controller.
+	ObservesPulls() bool
+}
+
 // Reader reads the objects that a plan needs.
 //
 // A read of an object that does not exist returns a NotFound error.
@@ -65,7 +73,7 @@ type Reader interface {
 	// Ready condition with its transition time. Policies read the deletion grace period of pods, and the restart counts and
 	// waiting states of all containers.
 	//
-	// Pull pods have an owner but no controller, so they count as orphans. For prePull and inPlace, pods need their readiness
+	// Pull pods count as orphans, unless the adapter is a [PullObserver]. For prePull and inPlace, pods need their readiness
 	// gates, and the name, image, container ID, image ID, readiness and state of each container.
 	//
 	// StoredTemplate should be set, and must then belong to the UID and generation of the returned DaemonSet. Without it, new

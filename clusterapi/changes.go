@@ -135,10 +135,11 @@ func (d *Driver) nodeChanged(prev, cur *corev1.Node) []types.NamespacedName {
 	return suspended
 }
 
-// mayOwn reports whether the DaemonSet controls the pod or could adopt it.
+// mayOwn reports whether the DaemonSet controls the pod, could adopt it, or pulls with it.
 func mayOwn(ds types.UID, pod *corev1.Pod) bool {
 	controller := metav1.GetControllerOfNoCopy(pod)
-	return controller == nil || controller.UID == ds
+	pullsFor, _ := daemonset.PullFor(pod)
+	return controller == nil || controller.UID == ds || pullsFor.UID == ds
 }
 
 // pointer is a pointer to a Kubernetes object of type T, which can be nil.

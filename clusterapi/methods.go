@@ -73,7 +73,7 @@ func (a *applier) createPull(ctx context.Context, m methodWrite) Write {
 	a.mu.Lock()
 	a.state.pods.ExpectCreation(pod, a.cfg.Now())
 	a.mu.Unlock()
-	stored, err := callForObject(ctx, a.Driver, w.Ref, func(ctx context.Context) (*corev1.Pod, error) { return a.cfg.API.CreatePod(ctx, m.pull) })
+	stored, err := a.sendPull(ctx, m)
 	switch {
 	case err == nil:
 		w.Outcome, w.Ref.UID = Done, stored.UID

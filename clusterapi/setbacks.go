@@ -11,6 +11,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/rollout"
 )
 
 // setbackTimeout is how long the Driver remembers a setback that no plan repeats. Expectations last as long.
@@ -97,11 +98,25 @@ func (s *state) doubtedPods(now time.Time) map[daemonset.Ref]bool {
 // reportRefusal marks the rollout as stalled if the plan repeats a write that the API server has refused.
 func (s *state) reportRefusal(plan *daemonset.Plan) {
 	for _, m := range methodWrites(*plan) {
-		if refusal := s.setbacks[m.Write].refusal; refusal != "" && plan.Rollout != nil && !plan.Rollout.Stalled {
-			stalled := *plan.Rollout
-			// Package status reads the words "refuses to" and the verb.
-			stalled.Stalled, stalled.Message = true, "The old pod stays, because the API server refuses to "+refusal
-			plan.Rollout = &stalled
+		refusal := s.setbacks[m.Write].refusal
+		if refusal == "" || plan.Rollout == nil || !explainsStall(m, plan.Rollout) {
+			continue
 		}
+		stalled := *plan.Rollout
+		// Package status reads the words "refuses to" and the verb.
+		stalled.Stalled, stalled.Message = true, "The old pod stays, because the API server refuses to "+refusal
+		if m.pull != nil {
+			stalled.Message += ". To update without a pull, remove prePull and inPlace from the rollout policy."
+		}
+		plan.Rollout = &stalled
+		return
 	}
+}
+
+// explainsStall reports whether the refusal of a write is what the user must correct. An undo soon continues without pull pods.
+func explainsStall(m methodWrite, r *daemonset.Rollout) bool {
+	if m.pull == nil {
+		return !r.Stalled
+	}
+	return !r.WayBack && (!r.Stalled || r.Phase == rollout.Phase(rollout.PullFailed))
 }

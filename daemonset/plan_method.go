@@ -53,8 +53,8 @@ type PodUpdate struct {
 // PullLabel marks a pull pod. The label contains the UID of the DaemonSet, and the annotation with the same key its name.
 const PullLabel = "daemonplan.dev/pull-for"
 
-// PodPull is a pod to create that pulls the new images on a node. It starts no program. The outdated pod owns it, so that
-// garbage collection deletes it even if no controller runs.
+// PodPull is a pod to create that pulls the new images on a node. It starts no program. The outdated pod is its controller, so
+// that garbage collection and kubectl drain can remove it. Later snapshots must contain it; see [PullFor].
 type PodPull struct {
 	Node string      `json:"node"`
 	Pod  *corev1.Pod `json:"pod"` // its name is the same in each plan

@@ -61,5 +61,7 @@ func (s *nodeState) isCreateLate() bool {
 	}
 	// A node can get the stable template instead. The record shows that only after the next plan.
 	gotStablePod := r.KeepStable && s.outdated != nil && !s.outdated.Object.CreationTimestamp.Time.Before(since)
-	return ok && !gotStablePod && s.expectsPod() && s.hasCome(since.Add(deadline))
+	// Records of older programs also list nodes that wait for a pull pod.
+	pulls := s.outdated != nil && s.attempt.Rules.Method != Method{}
+	return ok && !gotStablePod && !pulls && s.expectsPod() && s.hasCome(since.Add(deadline))
 }

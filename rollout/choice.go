@@ -98,8 +98,20 @@ func (a *advance) fillPools() {
 		}
 	}
 	if len(removed)+len(added) > 0 {
-		a.changeChosen(digestsOf(removed), added)
+		a.changeChosen(unshared(removed, a.with(isMember)), added)
 	}
+}
+
+// unshared returns the digests of the removed members that no other member has. Otherwise that member would be chosen again and again.
+func unshared(removed, members []*policyResult) []Digest {
+	count := map[Digest]int{}
+	for _, n := range members {
+		count[n.digest]++
+	}
+	for _, n := range removed {
+		count[n.digest]--
+	}
+	return slices.DeleteFunc(digestsOf(removed), func(d Digest) bool { return count[d] > 0 })
 }
 
 // best returns the nodes of a fact by pool, with the best members first. It fills the cache once.

@@ -2,6 +2,7 @@ package rollout
 
 import (
 	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 )
@@ -41,11 +42,70 @@ func hasImage(c corev1.ContainerStatus) bool {
 	return c.ImageID != "" || c.State.Waiting != nil && c.State.Waiting.Reason == "CreateContainerError"
 }
 
-// hasFailedPull reports whether the pull has an error, or has passed the deadline of Rules.MaxFailed.
-func (s *nodeState) hasFailedPull() bool {
-	state, limit := PullStateOf(s.Pull), s.attempt.Rules.MaxFailed
-	if state == PullMissing || state == PullDone || !s.works() {
-		return false
+// PullWait describes a node on which no pull pod runs, although the update needs one. A missing pod has no timestamp, and a
+// rejected one is replaced every minute, so the record must remember this.
+type PullWait struct {
+	Since    time.Time `json:"since"`
+	Rejected string    `json:"rejected,omitempty"` // the reason of the kubelet; empty if it has rejected no pull pod
+}
+
+// pullProblem says why a node has not got the new images for some time.
+type pullProblem uint8
+
+const (
+	noPullProblem pullProblem = iota
+	pullBlocked               // for a deadline, by the node, the registry or the API server; this says nothing about the template
+	imageFails                // for a minute, with an error about the image
+	imageIsBad                // the same for a deadline; only this counts against the template
+)
+
+// readPull returns the problem of the pull. The outdated pod still runs, so waiting for a retry costs nothing.
+func (s *nodeState) readPull() pullProblem {
+	state := PullStateOf(s.Pull)
+	switch {
+	case s.outdated == nil || state == PullDone || !s.works():
+	case state != PullFailing || !slices.ContainsFunc(s.Pull.Status.ContainerStatuses, blamesImage):
+		if since, waits := s.pullWaitsSince(state); waits && s.hasLasted(since, s.deadline()) {
+			return pullBlocked
+		}
+	case s.hasLasted(s.Pull.CreationTimestamp.Time, s.deadline()):
+		return imageIsBad
+	case s.hasLasted(s.Pull.CreationTimestamp.Time, time.Minute):
+		return imageFails
 	}
-	return state != PullRunning || limit != nil && s.hasCome(s.Pull.CreationTimestamp.Add(limit.Deadline))
+	return noPullProblem
+}
+
+// pullWaitsSince returns since when the node has waited for its images. It returns false if that wait has no deadline.
+func (s *nodeState) pullWaitsSince(state PullState) (time.Time, bool) {
+	wait, listed := s.attempt.Record.Pulls[s.Name]
+	switch method := s.attempt.Rules.Method; {
+	case state == PullFailing:
+		return s.Pull.CreationTimestamp.Time, true
+	case s.attempt.IsWayBack() || !method.PrePull && !method.InPlace: // the node updates without a pull
+		return time.Time{}, false
+	case state == PullRunning && (!listed || len(s.Pull.Status.ContainerStatuses) > 0): // large images can take any time
+		return s.Pull.CreationTimestamp.Time, s.attempt.Rules.MaxFailed != nil
+	}
+	return wait.Since, listed
+}
+
+// hasLasted reports whether a time has passed since an event, and since the node became ready.
+func (s *nodeState) hasLasted(since time.Time, d time.Duration) bool {
+	return s.hasCome(later(since, s.readyChanged()).Add(d))
+}
+
+// blocksPull reports whether the update waits for a pull that cannot run.
+func (s *nodeState) blocksPull() bool { return s.pull == pullBlocked && s.blame.why == PullFailed }
+
+func blamesImage(c corev1.ContainerStatus) bool {
+	w := c.State.Waiting
+	return !hasImage(c) && isError(w) && w.Reason != "RegistryUnavailable" && w.Reason != "ImageInspectError" && !blamesRegistry(w)
+}
+
+// waitsForNextPull reports whether the node leaves its place in the budget to others, until its rejected pull pod is replaced.
+// The record lists only a few such nodes, so that not every node gets a pull pod each minute.
+func (s *nodeState) waitsForNextPull() bool {
+	_, listed := s.attempt.Record.Pulls[s.Name]
+	return listed && PullStateOf(s.Pull) == PullRejected && s.outdated != nil && s.outdated.Health != NotReady && !s.attempt.IsWayBack()
 }

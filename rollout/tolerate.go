@@ -22,14 +22,14 @@ func (s *nodeState) tolerates() bool { return s.attempt.Rules.Tolerate != nil }
 func (s *nodeState) isTouched() bool { return s.outdated == nil || s.updated != nil }
 
 func (s *nodeState) isTolerated() bool {
-	return s.tolerates() && s.isTouched() && inSet(s.attempt.Record.Tolerated, s.digest)
+	return s.tolerates() && (s.isTouched() || s.pull == pullBlocked) && inSet(s.attempt.Record.Tolerated, s.digest)
 }
 
-// isTolerable reports whether Record.Tolerated can take the node. A canary, a verdict and a pull always count.
+// isTolerable reports whether Record.Tolerated can take the node. A canary, a verdict and a bad image always count.
 func (s *nodeState) isTolerable() bool {
 	stage := s.attempt.openStage()
 	isCanary := stage != nil && stage.Canary && s.attempt.Record.Passed == 0 && s.belongsTo(stage)
-	return s.tolerates() && s.isTouched() && !isCanary && !s.refused && !s.pullFailed && (s.fails() || s.isOverdue())
+	return s.tolerates() && !isCanary && !s.refused && (s.isTouched() && (s.fails() || s.isOverdue()) || s.blocksPull())
 }
 
 // leaveOut frees an excused node from the budget. A node behind a gate stays in it, because the gate can have drained the node.

@@ -50,6 +50,9 @@ func (a *API) PatchPod(ctx context.Context, pod daemonset.Ref, mergePatch []byte
 	return stored, clusterapi.PatchError(err, corev1.Resource("pods"), pod)
 }
 
+// ObservesPulls implements clusterapi.PullObserver.
+func (*API) ObservesPulls() bool { return true }
+
 // UpdatePod implements clusterapi.PodUpdater.
 func (a *API) UpdatePod(ctx context.Context, pod daemonset.Ref, strategicPatch []byte) (*corev1.Pod, error) {
 	stored, err := a.Client.CoreV1().Pods(pod.Namespace).Patch(ctx, pod.Name, types.StrategicMergePatchType, strategicPatch, metav1.PatchOptions{})

@@ -53,11 +53,15 @@ func testObservePull(s *suite) {
 	if !s.InPlace {
 		s.Skip(skipInPlace)
 	}
-	s.rule = "Pull pods have an owner but no controller, so they count as orphans. For prePull and inPlace, pods need their readiness " +
+	s.rule = "Pull pods count as orphans, unless the adapter is a [PullObserver]. For prePull and inPlace, pods need their readiness " +
 		"gates, and the name, image, container ID, image ID, readiness and state of each container"
 	ds := s.daemonSet()
 	old, pull := create(s, s.pod("old", ds)), s.pod("pull", nil)
 	pull.OwnerReferences = []metav1.OwnerReference{{APIVersion: "v1", Kind: "Pod", Name: old.Name, UID: old.UID}}
+	if o, ok := s.API.(clusterapi.PullObserver); ok && o.ObservesPulls() {
+		controls := true
+		pull.OwnerReferences[0].Controller = &controls
+	}
 	pull.Labels, pull.Annotations = map[string]string{daemonset.PullLabel: string(ds.UID)}, map[string]string{daemonset.PullLabel: ds.Name}
 	pull.Spec.ReadinessGates = []corev1.PodReadinessGate{{ConditionType: "example.com/contract"}}
 	for _, pod := range []*corev1.Pod{old, create(s, pull)} {

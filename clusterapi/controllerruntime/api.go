@@ -105,6 +105,9 @@ func (a *API) PatchPod(ctx context.Context, ref daemonset.Ref, mergePatch []byte
 	})
 }
 
+// ObservesPulls implements clusterapi.PullObserver.
+func (*API) ObservesPulls() bool { return true }
+
 // UpdatePod implements clusterapi.PodUpdater.
 func (a *API) UpdatePod(ctx context.Context, ref daemonset.Ref, strategicPatch []byte) (*corev1.Pod, error) {
 	return result(&corev1.Pod{ObjectMeta: named(ref)}, func(p *corev1.Pod) error {

@@ -92,7 +92,7 @@ func (cl *Client) Observe(ctx context.Context, key types.NamespacedName) (daemon
 			if pod.Namespace != key.Namespace {
 				continue
 			}
-			if owner := metav1.GetControllerOfNoCopy(pod); owner == nil || owner.UID == ds.UID {
+			if owner := metav1.GetControllerOfNoCopy(pod); owner == nil || owner.UID == ds.UID || pod.Labels[daemonset.PullLabel] == string(ds.UID) {
 				objects.Pods = append(objects.Pods, pod)
 			}
 		}

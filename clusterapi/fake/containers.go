@@ -13,6 +13,9 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset"
 )
 
+// ObservesPulls implements clusterapi.PullObserver.
+func (*Client) ObservesPulls() bool { return true }
+
 // UpdatePod implements clusterapi.PodUpdater. It supports only patches of the metadata and of images.
 func (cl *Client) UpdatePod(ctx context.Context, ref daemonset.Ref, strategicPatch []byte) (*corev1.Pod, error) {
 	return call(ctx, cl, requestFor(UpdatePod, ref), func() (*corev1.Pod, error) {

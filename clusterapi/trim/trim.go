@@ -113,11 +113,11 @@ func trimPod(pod *corev1.Pod) *corev1.Pod {
 	return trimmed
 }
 
-// isOtherWorkload reports whether a controller reference names a built-in kind other than DaemonSet. Custom resources can
-// own daemon pods, so their pods keep all fields that plans need.
+// isOtherWorkload reports whether a controller reference names a built-in kind other than DaemonSet and Pod. Custom resources
+// can own daemon pods, and pods own pull pods, so these keep all fields that plans need.
 func isOtherWorkload(controller *metav1.OwnerReference) bool {
 	builtIn := []string{corev1.SchemeGroupVersion.String(), appsv1.SchemeGroupVersion.String(), batchv1.SchemeGroupVersion.String()}
-	return slices.Contains(builtIn, controller.APIVersion) && controller.Kind != "DaemonSet"
+	return slices.Contains(builtIn, controller.APIVersion) && controller.Kind != "DaemonSet" && controller.Kind != "Pod"
 }
 
 // minimalMeta returns only the names, the UID and the resource version of an object.

@@ -22,10 +22,10 @@ func (c *Cluster) eventsOf() func(*appsv1.DaemonSet) []*corev1.Event {
 		if about.Kind == podKind {
 			id.name = inspect.PrefixOf(about.Name)
 			if pod := c.known[identity{kind: podKind, namespace: id.namespace, name: about.Name}]; pod != nil {
-				if owner := metav1.GetControllerOfNoCopy(pod.object); owner != nil {
-					id.name = inspect.PodPrefix(owner.Name)
-				} else if name := pod.object.GetAnnotations()[daemonset.PullLabel]; name != "" {
+				if name := pod.object.GetAnnotations()[daemonset.PullLabel]; name != "" {
 					id.name = inspect.PodPrefix(name)
+				} else if owner := metav1.GetControllerOfNoCopy(pod.object); owner != nil {
+					id.name = inspect.PodPrefix(owner.Name)
 				}
 			}
 		}

@@ -25,7 +25,7 @@ func (e *evaluation) summarize() {
 	r := &e.report
 	r.Message = e.message(e.causes())
 	r.Headline = r.Message
-	causes := e.mainCauses()
+	causes, pulling := e.mainCauses(), slices.IndexFunc(r.Problems, func(p Problem) bool { return p.Cause == Pulling })
 	switch {
 	case len(causes) > 0 && r.Phase != Complete && r.Phase != Terminating:
 		r.MainCause = strings.Join(causes, ", ")
@@ -37,6 +37,9 @@ func (e *evaluation) summarize() {
 		r.MainCause = string(e.plan.Reason)
 	case e.exclusions() != "":
 		r.MainCause = string(daemonset.NoEligibleNodes)
+	case pulling >= 0 && r.Phase == Waiting: // the other nodes wait for this one
+		r.MainCause = string(Pulling) + " on node " + r.Problems[pulling].Node
+		r.Headline = r.MainCause + "; " + r.Headline
 	case r.Phase != Progressing && len(r.Waits) > 0:
 		r.MainCause = string(r.Waits[0].Reason) + " on " + plain.Count(r.Waits[0].Nodes, "node")
 	}

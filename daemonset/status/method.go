@@ -11,9 +11,12 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
+	pullpod "github.com/daemonplan/daemonplan/daemonset/internal/method"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 	"github.com/daemonplan/daemonplan/rollout"
 )
+
+const withoutPull = "To update without a pull, remove prePull and inPlace from the rollout policy."
 
 // method contains the pulls, requests and patches of an update, by node.
 type method struct {
@@ -27,11 +30,14 @@ func (e *evaluation) readMethod() {
 	m := &e.method
 	m.pulls, m.refusals, e.plan.Deletes = e.pullPods(), map[string]Problem{}, inspect.DaemonDeletes(e.plan)
 	add := func(node string, p Problem) {
-		p.Overdue = p.Reason == "Forbidden" // time does not help
+		p.Overdue = p.Reason == "Forbidden" || p.Cause != "" && e.storedRefusal(p.Cause, "").Cause != "" // time does not help
 		m.refusals[node], m.refused = p, m.refused || p.Cause != ""
 	}
 	pulled, asked := e.lastMethodWrites()
 	create := cmp.Or(e.refusal(CreateRefused, "FailedPull", string(Pulling), pulled), e.storedRefusal(CreateRefused, "create pull pod"))
+	if create.Cause != "" && create.Reason != "Forbidden" { // the advice for a daemon pod need not help a pull pod
+		create.Next = "The old pod stays. Let the pull pod pass this check. " + withoutPull
+	}
 	patch := cmp.Or(e.refusal(PatchRefused, "FailedPatch", "SuccessfulPatch", asked),
 		e.storedRefusal(PatchRefused, "patch pod"), e.storedRefusal(PatchRefused, "change the request"))
 	for _, pull := range e.plan.Pulls {
@@ -118,7 +124,7 @@ func (e *evaluation) methodProblem(report *daemonset.NodeReport) (Problem, bool)
 	case written:
 		return refusal, refusal.Cause != ""
 	case pull != nil && slices.Contains([]daemonset.Reason{daemonset.Pulling, daemonset.PullFailed}, report.Reason):
-		return e.pullProblem(pull, report.Reason == daemonset.PullFailed), true
+		return e.pullProblem(pull), true
 	case !e.isDetained(report) || e.Changed[report.Name]:
 		return Problem{}, false
 	}
@@ -147,18 +153,22 @@ func (e *evaluation) howToPass() string {
 	return fmt.Sprintf("run: kubectl dsplan verdict --namespace %s %s passed %s/%d", e.ds.Namespace, e.ds.Name, r.Hash, r.Number)
 }
 
-func (e *evaluation) pullProblem(pull *corev1.Pod, failed bool) Problem {
-	p := Problem{Node: pull.Spec.NodeName, Pod: pull.Name, Cause: Pulling, Since: pull.CreationTimestamp.Time, Overdue: failed}
+func (e *evaluation) pullProblem(pull *corev1.Pod) Problem {
+	p := Problem{Node: pull.Spec.NodeName, Pod: pull.Name, Cause: Pulling, Since: pull.CreationTimestamp.Time}
+	p.Overdue = e.plan.Rollout != nil && slices.Contains(e.plan.Rollout.NeedHelp, p.Node)
 	switch rollout.PullStateOf(pull) {
 	case rollout.PullRejected:
 		p.Cause, p.Reason, p.Text = PullFailed, plain.Clip(pull.Status.Reason), plain.Join(": ", pull.Status.Reason, pull.Status.Message)
 	case rollout.PullFailing:
 		p.Reason, p.Text = inspect.WaitingContainer(pull, func(r string) bool { return causeOf(r) != "" && r != "CreateContainerError" })
-		p.Cause, p.Next = PullFailed, "The old pod stays. "+causeAdvice(causeOf(p.Reason))
+		if image, _ := pullpod.PullError(pull); !strings.Contains(p.Text, image) {
+			p.Text = "image " + image + ", " + p.Text
+		}
+		p.Cause, p.Next = PullFailed, "The old pod stays. "+cmp.Or(specialAdvice(&p), causeAdvice(causeOf(p.Reason)))
 		e.cite(&p, pull, time.Time{}, "Failed pull image", "InspectFailed")
 		e.cite(&p, pull, time.Time{}, "FailedToRetrieveImagePullSecret")
 	case rollout.PullMissing, rollout.PullRunning, rollout.PullDone:
-		p.Text = "the pull pod does not have all new images yet"
+		p.Text = "the pull pod does not have all of these images yet: " + plain.Clip(strings.Join(pullpod.Images(&pull.Spec), ", "))
 		e.cite(&p, pull, time.Time{}, "Pulling", "FailedCreatePodSandBox", "NetworkNotReady")
 	}
 	return p

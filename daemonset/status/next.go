@@ -53,6 +53,8 @@ func specialAdvice(p *Problem) string {
 		return "Containers of a DaemonSet must keep running. Move work that ends into an init container. Read the log: $previous"
 	case p.Text == inspect.UnfinishedPatch:
 		return "The kubelet has not started the new containers. See the events: $pod"
+	case lacksPlatform(text):
+		return "The image does not exist for the CPU or the system of the node. Build it for that platform, or exclude the node."
 	case p.Reason != "Unschedulable":
 		return ""
 	case strings.Contains(text, "persistentvolume"):
@@ -63,6 +65,11 @@ func specialAdvice(p *Problem) string {
 		return "Relax the pod affinity or the topology spread, because the pod cannot move to another node."
 	}
 	return ""
+}
+
+// lacksPlatform knows the errors of containerd, Docker and CRI-O.
+func lacksPlatform(text string) bool {
+	return strings.Contains(text, "no match for platform") || strings.Contains(text, "no matching manifest") || strings.Contains(text, "no image found in ")
 }
 
 func causeAdvice(cause Cause) string {
@@ -81,7 +88,7 @@ func causeAdvice(cause Cause) string {
 		NodeNotFound:     "Garbage collection deletes the pod. If it stays, check its finalizers.",
 		NotCreated:       "Check that the controller runs, and look for FailedCreate: $events",
 		Pulling:          "The old pod stays. Check the registry and the network of the node. See the events: $pod",
-		PullFailed:       "The old pod stays. Correct why the kubelet rejects the pull pod. See the node: $node",
+		PullFailed:       "The old pod stays. Correct why the kubelet rejects the pull pod. " + withoutPull + " See the node: $node",
 		GateClosed:       "Check the program behind the gate, or raise --deadline. It must prepare the node, and set the label to the token. See the node: $node",
 		GateHeld:         "Check the program behind the gate, or raise --deadline. It must check the pod, and remove the label. See the node: $node",
 	}[cause]

@@ -21,8 +21,6 @@ func (s *Situation) nodesMessage() string {
 	switch {
 	case s.Phase == rollout.Complete:
 		return ""
-	case s.FailedPulls > 0:
-		return "A pull of the new images fails, so the old pod stays. Check these nodes: " + someNames(s.NeedHelp, mostNeedHelp) + ". "
 	case s.Phase == rollout.AnalysisFailed:
 		return "Check these nodes: " + someNames(s.NeedHelp, mostNeedHelp) + ". "
 	case len(s.NeedHelp) == 0:
@@ -59,6 +57,8 @@ func (s *Situation) helpFormat(reason rollout.Reason) string {
 		return text + "Repair them. "
 	case rollout.NodeLost:
 		return "These nodes went down after the update had reached them: %s. Repair them. "
+	case rollout.PullFailed:
+		return "These nodes do not get the new images, so their old pods stay: %s. "
 	case rollout.StuckTerminating:
 		return "The old pod does not terminate on these nodes: %s. Check its finalizers and the kubelet. "
 	case rollout.Flapping:

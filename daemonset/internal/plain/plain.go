@@ -38,6 +38,15 @@ func Clip(s string) string {
 	return strings.ToValidUTF8(s[:maxLength], "") + "..."
 }
 
+// ClipMiddle is like Clip, but keeps the end, because wrapped errors end with their cause.
+func ClipMiddle(s string) string {
+	const start, end = 45, 150
+	if s == Clip(s) {
+		return s
+	}
+	return strings.ToValidUTF8(s[:start]+" ... "+s[len(s)-end:], "")
+}
+
 // Join clips the parts and joins those that are not empty.
 func Join(separator string, parts ...string) string {
 	var clipped []string

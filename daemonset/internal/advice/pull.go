@@ -1,0 +1,40 @@
+package advice
+
+import (
+	"fmt"
+
+	"github.com/daemonplan/daemonplan/rollout"
+)
+
+// Pull says why one node does not get the new images. The zero value means that there is no such node.
+type Pull struct {
+	Node  string
+	State rollout.PullState
+	Image string // only with PullFailing
+	Cause string // the error, or the reason of the rejection
+}
+
+func (p Pull) message() string {
+	if p.Node == "" {
+		return ""
+	}
+	node := someNames([]string{p.Node}, 1)
+	return map[rollout.PullState]string{
+		rollout.PullMissing:  "The pull pod for node " + node + " cannot be created. The events of the DaemonSet say why.",
+		rollout.PullRunning:  "The pull pod on node " + node + " has no result within the deadline. Its events say why.",
+		rollout.PullFailing:  fmt.Sprintf("Node %s cannot pull %s (%s), and tries again.", node, p.Image, p.Cause),
+		rollout.PullRejected: fmt.Sprintf("Node %s rejects its pull pod (%s), and gets a new one each minute.", node, p.Cause),
+	}[p.State]
+}
+
+// pullMessage returns the remedy in the phase PullFailed.
+func (s *Situation) pullMessage() string {
+	const withoutPull = "remove prePull and inPlace from the rollout policy."
+	switch {
+	case s.Pull.State == rollout.PullRejected:
+		return "Make room for one more pod there, or end the pressure on the node. To update without a pull, " + withoutPull
+	case s.Pull.State != rollout.PullFailing || s.WayBack: // an undo would select the revision that is being undone
+		return "Correct the cause. To update without a pull, " + withoutPull
+	}
+	return "Correct the image, the pull secrets or the registry. To go back, " + s.undo()
+}

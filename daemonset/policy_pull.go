@@ -1,0 +1,125 @@
+package daemonset
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/daemonplan/daemonplan/daemonset/internal/method"
+	"github.com/daemonplan/daemonplan/rollout"
+)
+
+const (
+	pullRetry    = time.Minute      // from the creation of a rejected pull pod to its deletion
+	pullRefused  = 10 * time.Second // on the way back, a pull pod that is still missing then counts as refused
+	pulledSuffix = "-p"             // of a token; it remembers the pull, because a drain deletes the pull pod
+)
+
+func (a *attempt) prePulls() bool {
+	return a.state.Rules.Method.PrePull || a.state.Rules.Method.InPlace
+}
+
+// pullName returns the name of the pull pod for an outdated pod.
+func (a *attempt) pullName(outdated *corev1.Pod) string {
+	sum := sha256.Sum256([]byte(outdated.Name + " " + string(outdated.UID) + " " + a.revision.Hash))
+	return fmt.Sprintf("%s-pull-%x", strings.TrimRight(fmt.Sprintf("%.40s", a.ds.ref.Name), ".-"), sum[:6])
+}
+
+// pullOf returns the pull pod for an outdated pod; nil if there is none.
+func (a *attempt) pullOf(outdated *corev1.Pod) *corev1.Pod {
+	if len(a.leftovers.pulls) == 0 || !a.prePulls() {
+		return nil
+	}
+	return a.leftovers.pulls[a.pullName(outdated)]
+}
+
+func (a *attempt) specFor(n *node) *corev1.PodSpec {
+	return &cmp.Or(a.ds.customize(a.options, n.obj, a.template), a.template).Spec
+}
+
+// pullOn returns the pull pod for the outdated pod of a node, which can be nil.
+func (a *attempt) pullOn(n *node) (pull *corev1.Pod) {
+	for i := 0; n != nil && i < len(n.pods); i++ {
+		if n.pods[i].outdated() {
+			pull = a.pullOf(n.pods[i].obj)
+		}
+	}
+	return pull
+}
+
+// waitsForPull reports whether an outdated pod stays until its node has the new images. A repair and an undo wait only for a pull
+// with an error, because the new pod would have the same one.
+func (a *attempt) waitsForPull(n *node, pod *rollout.Pod) bool {
+	pull := a.pullOf(pod.Object)
+	switch state := rollout.PullStateOf(pull); {
+	case rollout.Outage(n.obj) != nil:
+		return false
+	case state == rollout.PullFailing:
+		return true
+	case pod.Health == rollout.NotReady:
+		return false
+	case !a.state.IsWayBack() || state == rollout.PullDone:
+		return true
+	case state == rollout.PullMissing:
+		return !a.hasRefusedPull()
+	default:
+		return state == rollout.PullRunning && a.now.Before(pull.CreationTimestamp.Add(a.deadline()))
+	}
+}
+
+func (a *attempt) deadline() time.Duration {
+	if limit := a.state.Rules.MaxFailed; limit != nil {
+		return limit.Deadline
+	}
+	return rollout.DefaultDeadline
+}
+
+// hasRefusedPull reports whether a pull pod of the way back has not appeared. The other nodes then need none.
+func (a *attempt) hasRefusedPull() bool {
+	waits := a.state.Record.Pulls
+	return a.state.IsWayBack() && len(waits) > 0 && slices.ContainsFunc(slices.Sorted(maps.Keys(waits)), func(name string) bool {
+		return !a.now.Before(waits[name].Since.Add(pullRefused)) && a.pullOn(a.index[name]) == nil
+	})
+}
+
+// planPull creates the pull pod for an outdated pod, unless it exists.
+func (a *attempt) planPull(plan *Plan, n *node, outdated *corev1.Pod) {
+	if n.outcome.update.HasFailedPull() {
+		n.setReason(PullFailed)
+	}
+	n.setReason(Pulling)
+	if a.pullOf(outdated) == nil {
+		pull := method.PullPod(a.pullName(outdated), outdated, n.name, a.specFor(n))
+		pull.Labels, pull.Annotations[PullLabel] = map[string]string{PullLabel: string(a.ds.ref.UID)}, a.ds.ref.Name
+		plan.Pulls = append(plan.Pulls, PodPull{Node: n.name, Pod: pull})
+	}
+}
+
+// hasPulled reports whether the node has the new images. A request alone is no proof, because an unready pod gets one without a pull.
+func (a *attempt) hasPulled(outdated *corev1.Pod) bool {
+	return rollout.PullStateOf(a.pullOf(outdated)) == rollout.PullDone ||
+		a.state.IsRequested(outdated) && strings.HasSuffix(outdated.Labels[rollout.RequestLabel], pulledSuffix)
+}
+
+// keepsPull is false once the pod of a pull is updated or terminating. With CRI-O a pull pod never ends, and could take the place
+// of the new pod. A rejected one stays until the next try.
+func (a *attempt) keepsPull(plan *Plan, pull *corev1.Pod) bool {
+	state, retry := rollout.PullStateOf(pull), pull.CreationTimestamp.Add(pullRetry)
+	switch end := pull.CreationTimestamp.Add(a.deadline()); {
+	case a.pullOn(a.index[pull.Spec.NodeName]) != pull:
+		return false
+	case state == rollout.PullRejected && retry.After(a.now):
+		plan.NextChange = earlier(plan.NextChange, planTime(retry))
+	case state == rollout.PullRejected:
+		return false
+	case state == rollout.PullRunning && a.state.IsWayBack() && end.After(a.now):
+		plan.NextChange = earlier(plan.NextChange, planTime(end))
+	}
+	return true
+}

@@ -1,0 +1,117 @@
+package daemonset
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/daemonplan/daemonplan/daemonset/internal/advice"
+	"github.com/daemonplan/daemonplan/daemonset/internal/method"
+	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
+	"github.com/daemonplan/daemonplan/rollout"
+)
+
+// maxPullWaits limits rollout.Record.Pulls.
+const maxPullWaits = 10
+
+// notePulls sets Record.Pulls. Almost all pull pods start at once. To save writes, it only samples the planned ones.
+func (a *attempt) notePulls(plan *Plan, r *rollout.Record) {
+	before, interval := r.Pulls, a.deadline()
+	if r.Pulls = nil; !a.prePulls() || a.outdated == 0 {
+		return
+	}
+	if a.hasRefusedPull() {
+		r.Pulls = before
+		return
+	}
+	r.Pulls = map[string]rollout.PullWait{}
+	for _, name := range slices.Sorted(maps.Keys(before)) {
+		if a.stillLacksPull(plan, name) {
+			r.Pulls[name] = before[name]
+		}
+	}
+	if a.state.IsWayBack() {
+		interval = pullRetry
+	} else {
+		a.noteRejectedPulls(r.Pulls)
+	}
+	if len(plan.Pulls) > 0 && len(r.Pulls) == 0 && !a.now.Before(r.LastAwaited.Add(interval)) {
+		r.LastAwaited = planTime(a.now).Truncate(time.Second)
+		r.Pulls[plan.Pulls[0].Node] = rollout.PullWait{Since: r.LastAwaited}
+	}
+}
+
+// stillLacksPull reports whether the kubelet of a node has admitted no pull pod, and the update continues to try.
+func (a *attempt) stillLacksPull(plan *Plan, name string) bool {
+	n := a.index[name]
+	switch pull := a.pullOn(n); {
+	case slices.ContainsFunc(plan.Pulls, func(p PodPull) bool { return p.Node == name }):
+		return true
+	case n == nil || !n.hasOutdatedPod() || a.state.IsWayBack():
+		return false
+	case pull != nil:
+		return rollout.PullStateOf(pull) == rollout.PullRejected || len(pull.Status.ContainerStatuses) == 0
+	}
+	reason, _ := a.totals.update.Wait(&n.outcome.update)
+	return slices.Contains([]rollout.Reason{"", rollout.BudgetExhausted, rollout.TooManyUnavailable, rollout.GroupLimitReached}, reason)
+}
+
+func (a *attempt) noteRejectedPulls(waits map[string]rollout.PullWait) {
+	for _, pull := range a.currentPulls() {
+		wait, listed := waits[pull.Spec.NodeName]
+		if rollout.PullStateOf(pull) != rollout.PullRejected || !listed && len(waits) >= maxPullWaits {
+			continue
+		}
+		if !listed {
+			wait.Since = planTime(pull.CreationTimestamp.Time)
+		}
+		wait.Rejected = fmt.Sprintf("%.63s", cmp.Or(pull.Status.Reason, string(pull.Status.Phase)))
+		waits[pull.Spec.NodeName] = wait
+	}
+}
+
+// currentPulls returns the pull pods for the outdated pods, in order of node.
+func (a *attempt) currentPulls() []*corev1.Pod {
+	if len(a.leftovers.pulls) == 0 {
+		return nil
+	}
+	pulls := slices.SortedFunc(maps.Values(a.leftovers.pulls), func(x, y *corev1.Pod) int { return cmp.Compare(x.Spec.NodeName, y.Spec.NodeName) })
+	return slices.DeleteFunc(pulls, func(pull *corev1.Pod) bool { return a.pullOn(a.index[pull.Spec.NodeName]) != pull })
+}
+
+// pullObstacle returns why one node does not get the new images, and prefers a node on which that has lasted.
+func (a *attempt) pullObstacle(r *rollout.Record, needHelp []rollout.NodeGroup) advice.Pull {
+	if i := slices.IndexFunc(needHelp, func(g rollout.NodeGroup) bool { return g.Reason == rollout.PullFailed }); i >= 0 {
+		return a.obstacleOn(r, needHelp[i].Nodes[0])
+	}
+	for _, pull := range a.currentPulls() {
+		if rollout.PullStateOf(pull) == rollout.PullFailing {
+			return a.obstacleOn(r, pull.Spec.NodeName)
+		}
+	}
+	first := ""
+	if len(r.Pulls) > 0 {
+		first = slices.Min(slices.Collect(maps.Keys(r.Pulls)))
+	}
+	if r.Pulls[first].Rejected == "" {
+		return advice.Pull{}
+	}
+	return a.obstacleOn(r, first)
+}
+
+func (a *attempt) obstacleOn(r *rollout.Record, node string) advice.Pull {
+	pull := a.pullOn(a.index[node])
+	o := advice.Pull{Node: node, State: rollout.PullStateOf(pull)}
+	if wait, listed := r.Pulls[node]; wait.Rejected != "" {
+		o.State, o.Cause = rollout.PullRejected, plain.Clip(wait.Rejected)
+	} else if o.State == rollout.PullFailing {
+		o.Image, o.Cause = method.PullError(pull)
+	} else if !listed && o.State == rollout.PullMissing { // the pull pod of a failed node was deleted
+		return advice.Pull{}
+	}
+	return o
+}
