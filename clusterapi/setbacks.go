@@ -11,7 +11,6 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/daemonplan/daemonplan/daemonset"
-	"github.com/daemonplan/daemonplan/rollout"
 )
 
 // setbackTimeout is how long the Driver remembers a setback that no plan repeats. Expectations last as long.
@@ -118,5 +117,5 @@ func explainsStall(m methodWrite, r *daemonset.Rollout) bool {
 	if m.pull == nil {
 		return !r.Stalled
 	}
-	return !r.WayBack && (!r.Stalled || r.Phase == rollout.Phase(rollout.PullFailed))
+	return !r.WayBack && (!r.Stalled || daemonset.Reason(r.Phase) == daemonset.PullFailed)
 }

@@ -42,12 +42,14 @@ type timeline struct {
 	now     time.Time
 	serial  int
 
-	status   func(*corev1.Pod) string // "ready", "crash", "unready", "pending" or a reason to wait with its message
-	stuck    string                   // the node whose pods never terminate
-	plan     daemonset.Plan           // the last one
-	stalled  []string                 // the messages of all stalled plans
-	rollback bool                     // whether a plan has requested one, or has rejected a revision
-	insists  bool                     // whether the deploy tool keeps a rejected template; otherwise it returns to v1
+	status   func(*corev1.Pod) string           // "ready", "crash", "unready", "pending" or a reason to wait with its message
+	pull     func(*corev1.Pod) corev1.PodStatus // of pull pods; if it is nil, they succeed
+	noPulls  bool                               // whether the API server refuses pull pods
+	stuck    string                             // the node whose pods never terminate
+	plan     daemonset.Plan                     // the last one
+	stalled  []string                           // the messages of all stalled plans
+	rollback bool                               // whether a plan has requested one, or has rejected a revision
+	insists  bool                               // whether the deploy tool keeps a rejected template; otherwise it returns to v1
 }
 
 func newTimeline(t *testing.T, nodes, budget int, fields string) *timeline {
@@ -187,12 +189,21 @@ func (l *timeline) runKubelets() {
 			l.removePod(name)
 			continue
 		case p.Labels[daemonset.PullLabel] != "":
-			p.Status = corev1.PodStatus{Phase: corev1.PodFailed, ContainerStatuses: []corev1.ContainerStatus{{ImageID: "pulled"}}}
+			if p.Status.Phase != corev1.PodFailed {
+				p.Status = l.pullStatus(p)
+			}
 		default:
 			l.runContainer(p)
 		}
 		l.putPod(p)
 	}
+}
+
+func (l *timeline) pullStatus(p *corev1.Pod) corev1.PodStatus {
+	if l.pull == nil {
+		return pullDone()
+	}
+	return l.pull(p)
 }
 
 func (l *timeline) runContainer(p *corev1.Pod) {
@@ -272,7 +283,9 @@ func (l *timeline) applyPods() {
 		create(p, c.Node)
 	}
 	for _, pull := range l.plan.Pulls {
-		create(pull.Pod.DeepCopy(), pull.Node)
+		if !l.noPulls {
+			create(pull.Pod.DeepCopy(), pull.Node)
+		}
 	}
 	for _, d := range l.plan.Deletes {
 		p := l.pods[d.Pod.Name].DeepCopy()

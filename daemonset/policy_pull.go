@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -83,14 +82,14 @@ func (a *attempt) deadline() time.Duration {
 // hasRefusedPull reports whether a pull pod of the way back has not appeared. The other nodes then need none.
 func (a *attempt) hasRefusedPull() bool {
 	waits := a.state.Record.Pulls
-	return a.state.IsWayBack() && len(waits) > 0 && slices.ContainsFunc(slices.Sorted(maps.Keys(waits)), func(name string) bool {
+	return a.state.IsWayBack() && slices.ContainsFunc(listedNodes(waits), func(name string) bool {
 		return !a.now.Before(waits[name].Since.Add(pullRefused)) && a.pullOn(a.index[name]) == nil
 	})
 }
 
 // planPull creates the pull pod for an outdated pod, unless it exists.
 func (a *attempt) planPull(plan *Plan, n *node, outdated *corev1.Pod) {
-	if n.outcome.update.HasFailedPull() {
+	if state := rollout.PullStateOf(a.pullOf(outdated)); state == rollout.PullFailing || state == rollout.PullRejected || n.outcome.update.HasFailedPull() {
 		n.setReason(PullFailed)
 	}
 	n.setReason(Pulling)

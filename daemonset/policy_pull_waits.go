@@ -2,7 +2,6 @@ package daemonset
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -29,7 +28,7 @@ func (a *attempt) notePulls(plan *Plan, r *rollout.Record) {
 		return
 	}
 	r.Pulls = map[string]rollout.PullWait{}
-	for _, name := range slices.Sorted(maps.Keys(before)) {
+	for _, name := range listedNodes(before) {
 		if a.stillLacksPull(plan, name) {
 			r.Pulls[name] = before[name]
 		}
@@ -43,6 +42,14 @@ func (a *attempt) notePulls(plan *Plan, r *rollout.Record) {
 		r.LastAwaited = planTime(a.now).Truncate(time.Second)
 		r.Pulls[plan.Pulls[0].Node] = rollout.PullWait{Since: r.LastAwaited}
 	}
+}
+
+// listedNodes allocates nothing for the usual empty list.
+func listedNodes(waits map[string]rollout.PullWait) []string {
+	if len(waits) == 0 {
+		return nil
+	}
+	return slices.Sorted(maps.Keys(waits))
 }
 
 // stillLacksPull reports whether the kubelet of a node has admitted no pull pod, and the update continues to try.
@@ -69,9 +76,13 @@ func (a *attempt) noteRejectedPulls(waits map[string]rollout.PullWait) {
 		if !listed {
 			wait.Since = planTime(pull.CreationTimestamp.Time)
 		}
-		wait.Rejected = fmt.Sprintf("%.63s", cmp.Or(pull.Status.Reason, string(pull.Status.Phase)))
+		wait.Rejected = rejectionOf(pull)
 		waits[pull.Spec.NodeName] = wait
 	}
+}
+
+func rejectionOf(pull *corev1.Pod) string {
+	return plain.Clip(cmp.Or(pull.Status.Reason, string(pull.Status.Phase)))
 }
 
 // currentPulls returns the pull pods for the outdated pods, in order of node.
@@ -93,24 +104,25 @@ func (a *attempt) pullObstacle(r *rollout.Record, needHelp []rollout.NodeGroup) 
 			return a.obstacleOn(r, pull.Spec.NodeName)
 		}
 	}
-	first := ""
-	if len(r.Pulls) > 0 {
-		first = slices.Min(slices.Collect(maps.Keys(r.Pulls)))
+	for _, name := range listedNodes(r.Pulls) {
+		if r.Pulls[name].Rejected != "" {
+			return a.obstacleOn(r, name)
+		}
 	}
-	if r.Pulls[first].Rejected == "" {
-		return advice.Pull{}
-	}
-	return a.obstacleOn(r, first)
+	return advice.Pull{}
 }
 
 func (a *attempt) obstacleOn(r *rollout.Record, node string) advice.Pull {
 	pull := a.pullOn(a.index[node])
 	o := advice.Pull{Node: node, State: rollout.PullStateOf(pull)}
-	if wait, listed := r.Pulls[node]; wait.Rejected != "" {
+	switch wait, listed := r.Pulls[node]; {
+	case wait.Rejected != "":
 		o.State, o.Cause = rollout.PullRejected, plain.Clip(wait.Rejected)
-	} else if o.State == rollout.PullFailing {
+	case o.State == rollout.PullRejected:
+		o.Cause = rejectionOf(pull)
+	case o.State == rollout.PullFailing:
 		o.Image, o.Cause = method.PullError(pull)
-	} else if !listed && o.State == rollout.PullMissing { // the pull pod of a failed node was deleted
+	case o.State == rollout.PullMissing && !listed:
 		return advice.Pull{}
 	}
 	return o

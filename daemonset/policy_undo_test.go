@@ -7,7 +7,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/daemonplan/daemonplan/daemonset"
@@ -130,7 +129,7 @@ func TestNoAdviceToUndoIntoABadRevision(t *testing.T) {
 			l.run(10 * time.Second)
 		}
 		pull := l.pods[l.plan.Pulls[0].Pod.Name].DeepCopy()
-		pull.Status = corev1.PodStatus{Phase: corev1.PodFailed, Reason: "Evicted"}
+		pull.Status, pull.CreationTimestamp.Time = pullError("ErrImagePull", "not found"), pull.CreationTimestamp.Add(-time.Minute)
 		l.putPod(pull)
 		l.requirePhase(rollout.Phase(rollout.PullFailed), "remove prePull")
 		require.NotContains(t, l.plan.Rollout.Message, "undo")

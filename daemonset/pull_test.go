@@ -23,10 +23,12 @@ func TestMethodPullPod(t *testing.T) {
 	r.release("agent:2")
 	r.expect("pull a")
 	pull, old, command := r.plan.Pulls[0].Pod, r.pods["a"], []string{"/dev/null/daemonplan-pull"}
+	controls := true // otherwise kubectl drain stops at the pod
 	zero := corev1.ResourceList{"cpu": {}, "memory": {}}
 	resources := corev1.ResourceRequirements{Requests: zero, Limits: zero}
 	require.Equal(t, map[string]string{daemonset.PullLabel: "set-demo/agent"}, pull.Labels)
-	require.Equal(t, []metav1.OwnerReference{{APIVersion: "v1", Kind: "Pod", Name: old.Name, UID: old.UID}}, pull.OwnerReferences)
+	require.Equal(t, []metav1.OwnerReference{{APIVersion: "v1", Kind: "Pod", Name: old.Name, UID: old.UID, Controller: &controls}}, pull.OwnerReferences)
+	require.Equal(t, "true", pull.Annotations["cluster-autoscaler.kubernetes.io/safe-to-evict"])
 	require.Equal(t, corev1.PodSpec{
 		NodeName: "a", RestartPolicy: "Never", AutomountServiceAccountToken: new(bool), EnableServiceLinks: new(bool),
 		TerminationGracePeriodSeconds: new(int64), ServiceAccountName: "agent", ImagePullSecrets: secrets, HostNetwork: true,
@@ -55,10 +57,16 @@ func TestMethodPull(t *testing.T) {
 		{"one image", report("Pending", pulled, waits("ContainerCreating")), ""},
 		{"containerd", done, "delete a"},
 		{"CRI-O", report("Pending", waits("CreateContainerError"), waits("CreateContainerError")), "delete a"},
-		{"a bad tag", func(r *rig) { report("Pending", pulled, waits("ErrImagePull"))(r); r.expectPhase("", "PullFailed") }, ""},
+		{"a bad tag", func(r *rig) {
+			report("Pending", pulled, waits("ErrImagePull"))(r)
+			r.expectPhase("", "Updating")
+			r.now = r.plan.Rollout.Recheck
+			r.expectPhase("", "PullFailed")
+		}, ""},
 		{"a rejection", func(r *rig) {
 			report("Failed")(r)
-			r.expectPhase("", "PullFailed")
+			r.expectPhase("pull b", "Updating")
+			r.expect("")
 			require.Equal(r.t, r.pods["pull a"].CreationTimestamp.Add(time.Minute), r.plan.NextChange)
 			r.now = r.plan.NextChange
 			r.expect("delete pull a")
@@ -67,7 +75,7 @@ func TestMethodPull(t *testing.T) {
 			r.setPolicy("{prePull: true, maxFailed: {pods: 1, deadline: 5m}}")
 			r.expectPhase("", "Updating")
 			r.now = r.now.Add(5 * time.Minute)
-			r.expectPhase("", "TooManyFailed")
+			r.expectPhase("", "PullFailed")
 			done(r)
 		}, "delete a"},
 		{"a rejection on the way back", func(r *rig) {
@@ -78,9 +86,7 @@ func TestMethodPull(t *testing.T) {
 			r.release("agent:1")
 			r.expect("pull a")
 			report("Failed")(r)
-			r.now = r.now.Add(time.Minute)
-			r.expect("delete pull a")
-		}, "pull a"},
+		}, "delete a"},
 		{"cleanup", func(r *rig) { done(r); r.expect("delete a") }, "create a, delete pull a"},
 		{"an undo", func(r *rig) { r.release("agent:1") }, "delete pull a"},
 		{"another revision", func(r *rig) { done(r); r.release("agent:3") }, "delete pull a, pull a"},

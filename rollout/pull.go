@@ -84,6 +84,8 @@ func (s *nodeState) pullWaitsSince(state PullState) (time.Time, bool) {
 		return s.Pull.CreationTimestamp.Time, true
 	case s.attempt.IsWayBack() || !method.PrePull && !method.InPlace: // the node updates without a pull
 		return time.Time{}, false
+	case state == PullRejected && !listed:
+		return s.Pull.CreationTimestamp.Time, true
 	case state == PullRunning && (!listed || len(s.Pull.Status.ContainerStatuses) > 0): // large images can take any time
 		return s.Pull.CreationTimestamp.Time, s.attempt.Rules.MaxFailed != nil
 	}

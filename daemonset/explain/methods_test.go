@@ -123,6 +123,13 @@ func stalled(write clusterapi.Verb, cause string) edit {
 	}
 }
 
+func refusedNow(cause string) edit {
+	return func(o *daemonset.Objects, p daemonset.Plan) {
+		stalled(clusterapi.CreatePull, cause)(o, p)
+		o.DaemonSet.Status.Conditions[0].LastTransitionTime = minutesAgo(0)
+	}
+}
+
 // failLast stores the record of a running update, and then lets a pod fail when all are updated.
 func failLast(o *daemonset.Objects, p daemonset.Plan) {
 	for _, c := range p.Revisions {
@@ -137,15 +144,23 @@ func methodCases() []methodCase {
 	bad := corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{
 		{Name: "main", State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ErrImagePull", Message: "not found"}}},
 	}}
+	full, long := corev1.PodStatus{Phase: corev1.PodFailed, Reason: "OutOfpods"}, `"registry.example/`+strings.Repeat("team/", 20)+`agent:v2": `
+	platform := *bad.DeepCopy()
+	platform.ContainerStatuses[0].State.Waiting.Message = "failed to pull and unpack image " + long + "failed to resolve reference " + long +
+		"no match for platform in manifest: not found"
 	fail := func(o *daemonset.Objects, p daemonset.Plan) { o.Pods[0].Labels[rollout.FailedLabel] = p.Revision.Hash }
 	replaced := func(name, reason string, change func(*corev1.PodTemplateSpec, string)) methodCase {
 		return methodCase{name, inPlace, 0, change, nil, status.Progressing, "method: pull, replace (" + reason + ")"}
 	}
 	return []methodCase{
-		{"a running pull", pull, 0, nil, pulled(1, corev1.PodStatus{}), status.Waiting, "Pulling: 1 node"},
+		{"a running pull", pull, 0, nil, pulled(1, corev1.PodStatus{}), status.Waiting, "Pulling on node a;"},
 		{"a slow pull", pull, 0, nil, pulled(11, corev1.PodStatus{}), status.Stalled, "Pulling on node a"},
 		{"a bad tag", pull, 0, nil, pulled(1, bad), status.Stalled, "PullFailed (ErrImagePull) on node a"},
-		{"a full node", pull, 0, nil, pulled(2, corev1.PodStatus{Phase: corev1.PodFailed, Reason: "OutOfpods"}), status.Stalled, "0 to delete"},
+		{"a new error", pull, 0, nil, pulled(0, bad), status.Waiting, "Node a cannot pull"},
+		{"another CPU", pull, 0, nil, pulled(1, platform), status.Stalled, "does not exist for the CPU"},
+		{"a briefly full node", pull, 0, nil, pulled(0, full), status.Waiting, "rejects its pull pod (OutOfpods)"},
+		{"a full node", pull, 0, nil, pulled(6, full), status.Stalled, "0 to delete"},
+		{"a new refusal", pull, 0, nil, refusedNow("exceeded quota"), status.Stalled, "remove prePull"},
 		{"a quota", pull, 0, nil, refused(11, "FailedPull", "exceeded quota"), status.Stalled, "CreateRefused (ResourceQuota)"},
 		{"a forbidden pull", pull, 0, nil, refused(0, "FailedPull", `cannot create resource "pods"`), status.Stalled, "CreateRefused (Forbidden)"},
 		{"a forbidden request", gate, 0, nil, refused(0, "FailedPatch", `cannot patch resource "pods"`), status.Stalled, "PatchRefused (Forbidden)"},

@@ -11,7 +11,6 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
-	pullpod "github.com/daemonplan/daemonplan/daemonset/internal/method"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 	"github.com/daemonplan/daemonplan/rollout"
 )
@@ -35,8 +34,8 @@ func (e *evaluation) readMethod() {
 	}
 	pulled, asked := e.lastMethodWrites()
 	create := cmp.Or(e.refusal(CreateRefused, "FailedPull", string(Pulling), pulled), e.storedRefusal(CreateRefused, "create pull pod"))
-	if create.Cause != "" && create.Reason != "Forbidden" { // the advice for a daemon pod need not help a pull pod
-		create.Next = "The old pod stays. Let the pull pod pass this check. " + withoutPull
+	if create.Cause != "" && create.Reason != "Forbidden" {
+		create.Next += " " + withoutPull
 	}
 	patch := cmp.Or(e.refusal(PatchRefused, "FailedPatch", "SuccessfulPatch", asked),
 		e.storedRefusal(PatchRefused, "patch pod"), e.storedRefusal(PatchRefused, "change the request"))
@@ -161,14 +160,15 @@ func (e *evaluation) pullProblem(pull *corev1.Pod) Problem {
 		p.Cause, p.Reason, p.Text = PullFailed, plain.Clip(pull.Status.Reason), plain.Join(": ", pull.Status.Reason, pull.Status.Message)
 	case rollout.PullFailing:
 		p.Reason, p.Text = inspect.WaitingContainer(pull, func(r string) bool { return causeOf(r) != "" && r != "CreateContainerError" })
-		if image, _ := pullpod.PullError(pull); !strings.Contains(p.Text, image) {
-			p.Text = "image " + image + ", " + p.Text
-		}
 		p.Cause, p.Next = PullFailed, "The old pod stays. "+cmp.Or(specialAdvice(&p), causeAdvice(causeOf(p.Reason)))
 		e.cite(&p, pull, time.Time{}, "Failed pull image", "InspectFailed")
 		e.cite(&p, pull, time.Time{}, "FailedToRetrieveImagePullSecret")
 	case rollout.PullMissing, rollout.PullRunning, rollout.PullDone:
-		p.Text = "the pull pod does not have all of these images yet: " + plain.Clip(strings.Join(pullpod.Images(&pull.Spec), ", "))
+		var images []string
+		for i := range pull.Spec.Containers {
+			images = append(images, pull.Spec.Containers[i].Image)
+		}
+		p.Text = "the pull pod does not have all new images yet: " + plain.Clip(strings.Join(images, ", "))
 		e.cite(&p, pull, time.Time{}, "Pulling", "FailedCreatePodSandBox", "NetworkNotReady")
 	}
 	return p

@@ -77,6 +77,8 @@ func (r *methodRunner) badTag(t *testing.T) {
 	assert.Contains(t, s.waitForPhase(steer.PullFailed), s.node(0))
 	s.waitUntilIdle()
 	assert.Len(t, s.pullPods(), 1)
+	assert.Contains(t, s.kubectl("", "drain", s.node(0), "--ignore-daemonsets", "--timeout=1m"), "-pull-")
+	s.kubectl("", "uncordon", s.node(0))
 	s.kubectl("", "rollout", "undo", "daemonset/"+daemonSetName)
 	s.waitForEnd()
 	assert.Equal(t, before, s.uids())

@@ -71,6 +71,7 @@ func (r *methodRunner) runCases(t *testing.T, others *sync.WaitGroup) {
 	t.Helper()
 	for name, run := range map[string]func(*testing.T){
 		"bad-tag": r.badTag, "downtime": r.downtime, "in-place": r.inPlace, "steps": r.steps, "gate": r.gate,
+		"full-disk": r.undoOnFullDisk, "limits": r.pullUnderLimits,
 	} {
 		t.Run(name, func(t *testing.T) {
 			if name != "in-place" {

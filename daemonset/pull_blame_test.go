@@ -1,0 +1,268 @@
+package daemonset_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/rollout"
+)
+
+const (
+	pullsAndRollsBack = "prePull: true, " + rollsBack
+	pullFailed        = rollout.Phase(rollout.PullFailed)
+	resolving         = `failed to pull and unpack image "docker.io/library/v2": failed to resolve reference "docker.io/library/v2": `
+)
+
+func pullDone() corev1.PodStatus {
+	return corev1.PodStatus{Phase: corev1.PodFailed, ContainerStatuses: []corev1.ContainerStatus{{ImageID: "pulled"}}}
+}
+
+func pullError(reason, message string) corev1.PodStatus {
+	waiting := &corev1.ContainerStateWaiting{Reason: reason, Message: message}
+	return corev1.PodStatus{Phase: corev1.PodPending, ContainerStatuses: []corev1.ContainerStatus{{Name: "agent", State: corev1.ContainerState{Waiting: waiting}}}}
+}
+
+func pullRejected(reason string) corev1.PodStatus {
+	return corev1.PodStatus{Phase: corev1.PodFailed, Reason: reason}
+}
+
+// pullsEndIn gives the pull pods of these nodes a status, or those of all nodes.
+func (l *timeline) pullsEndIn(status corev1.PodStatus, nodes ...string) {
+	l.pull = func(p *corev1.Pod) corev1.PodStatus {
+		if len(nodes) == 0 || slices.Contains(nodes, p.Spec.NodeName) {
+			return status
+		}
+		return pullDone()
+	}
+}
+
+// daemonNodes is like nodesWith, without the pull pods.
+func (l *timeline) daemonNodes(image string) []string {
+	return slices.DeleteFunc(l.nodesWith(image), func(node string) bool {
+		return !slices.ContainsFunc(l.podsOn(node), func(p *corev1.Pod) bool {
+			return p.Labels[daemonset.PullLabel] == "" && p.Spec.Containers[0].Image == image
+		})
+	})
+}
+
+// hindrance is something that keeps a pull from running, and what the message must say about it.
+type hindrance struct {
+	start func(*timeline)
+	says  string
+}
+
+func hindrances() map[string]hindrance {
+	status := func(s corev1.PodStatus) func(*timeline) { return func(l *timeline) { l.pullsEndIn(s) } }
+	failure := func(cause string) hindrance {
+		return hindrance{status(pullError("ErrImagePull", resolving+cause)), "Node n00 cannot pull v2 (" + cause + ")"}
+	}
+	return map[string]hindrance{
+		"full node":       {status(pullRejected("OutOfpods")), "Node n00 rejects its pull pod (OutOfpods)"},
+		"disk pressure":   {status(pullRejected("Evicted")), "Node n00 rejects its pull pod (Evicted)"},
+		"refused create":  {func(l *timeline) { l.noPulls = true }, "The pull pod for node n00 cannot be created"},
+		"no sandbox":      {status(pullError("ContainerCreating", "")), "The pull pod on node n00 has no result"},
+		"silent kubelet":  {status(corev1.PodStatus{Phase: corev1.PodPending}), "The pull pod on node n00 has no result"},
+		"broken runtime":  {status(pullError("ImageInspectError", "")), "(ImageInspectError)"},
+		"registry reason": {status(pullError("RegistryUnavailable", "")), "(RegistryUnavailable)"},
+		"registry outage": failure("unexpected status from HEAD request: 503 Service Unavailable"),
+		"rate limit":      failure("toomanyrequests: You have reached your pull rate limit"),
+		"DNS outage":      failure("dial tcp: lookup registry.example on 10.0.0.2:53: server misbehaving"),
+		"full disk":       failure("write /var/lib/containerd/ingest/data: no space left on device"),
+	}
+}
+
+func TestPullThatCannotRunFailsNoRelease(t *testing.T) {
+	for name, h := range hindrances() {
+		t.Run(name, func(t *testing.T) {
+			l := newTimeline(t, 4, 1, pullsAndRollsBack)
+			h.start(l)
+			l.release("v2")
+			l.run(4 * time.Minute)
+			require.Empty(t, l.stalled, "the problem can still end by itself")
+			l.run(2 * time.Minute)
+			for range 60 { // also between two pull pods
+				l.run(10 * time.Second)
+				require.Equal(t, pullFailed, l.plan.Rollout.Phase)
+				require.True(t, l.plan.Rollout.Stalled)
+				require.Contains(t, l.plan.Rollout.Message, h.says)
+			}
+			require.False(t, l.rollback)
+			require.Zero(t, l.plan.Rollout.Failed)
+			require.Len(t, l.daemonNodes("v1"), 4)
+
+			l.pull, l.noPulls = nil, false
+			l.run(10 * time.Minute)
+			l.requirePhase(rollout.Complete)
+			require.Len(t, l.daemonNodes("v2"), 4)
+		})
+	}
+}
+
+func TestOnlyALastingImageErrorRollsBack(t *testing.T) {
+	for _, status := range []corev1.PodStatus{
+		pullError("ErrImagePull", resolving+"docker.io/library/v2: not found"),
+		pullError("ImagePullBackOff", `Back-off pulling image "v2"`),
+		pullError("ErrImagePull", resolving+"no match for platform in manifest: not found"),
+		pullError("InvalidImageName", ""),
+	} {
+		l := newTimeline(t, 4, 1, pullsAndRollsBack)
+		l.pullsEndIn(status)
+		l.release("v2")
+		l.run(time.Minute)
+		require.Empty(t, l.stalled)
+		require.Contains(t, l.plan.Rollout.Message, "Node n00 cannot pull v2 (")
+		require.NotContains(t, l.plan.Rollout.Message, "failed to resolve")
+		l.run(4 * time.Minute)
+		l.requirePhase(pullFailed, "rollout undo")
+		require.False(t, l.rollback)
+		require.Equal(t, l.now.Add(10*time.Second), l.plan.NextChange)
+		l.run(10 * time.Second)
+		require.True(t, l.rollback)
+		require.Len(t, l.daemonNodes("v1"), 4)
+	}
+}
+
+func TestBriefPullErrorNeedsNoHelp(t *testing.T) {
+	l := newTimeline(t, 4, 1, pullsAndRollsBack)
+	l.pullsEndIn(pullError("ErrImagePull", ""))
+	l.release("v2")
+	l.run(40 * time.Second)
+	l.pull = nil
+	l.run(10 * time.Minute)
+	l.requireUnattended("")
+}
+
+func TestOutageOfTheNodeRestartsTheDeadlineOfItsPull(t *testing.T) {
+	l := newTimeline(t, 4, 1, pullsAndRollsBack)
+	l.pullsEndIn(pullError("ErrImagePull", "401 Unauthorized"))
+	l.release("v2")
+	l.run(20 * time.Second)
+	l.now = l.now.Add(time.Hour)
+	l.setNode("n00", corev1.ConditionFalse)
+	l.setNode("n00", corev1.ConditionTrue)
+	l.run(50 * time.Second)
+	require.Empty(t, l.stalled)
+}
+
+func TestSlowPullHasNoDeadlineWithoutMaxFailed(t *testing.T) {
+	l := newTimeline(t, 2, 2, "prePull: true")
+	l.pullsEndIn(pullError("ContainerCreating", ""))
+	l.release("v2")
+	l.run(30 * time.Minute)
+	l.pull = nil
+	l.run(5 * time.Minute)
+	l.requireUnattended("")
+}
+
+func TestFinishedPullCountsAfterAStopOfTheController(t *testing.T) {
+	for _, older := range []bool{false, true} {
+		l := newTimeline(t, 4, 1, pullsAndRollsBack)
+		l.release("v2")
+		l.sync()
+		if older { // released programs note the pull as a create
+			l.editRevision(l.plan.Revision.Hash, func(c *appsv1.ControllerRevision) {
+				r, err := rollout.ParseRecord([]byte(c.Annotations[daemonset.RecordAnnotation]))
+				require.NoError(t, err)
+				r.Pulls, r.Awaited = nil, map[string]time.Time{"n00": l.now}
+				text, err := json.Marshal(r)
+				require.NoError(t, err)
+				c.Annotations[daemonset.RecordAnnotation] = string(text)
+			})
+		}
+		l.now = l.now.Add(time.Hour)
+		l.run(10 * time.Minute)
+		l.requireUnattended("")
+		require.Len(t, l.daemonNodes("v2"), 4)
+	}
+}
+
+func TestFullNodeLetsOtherNodesUpdate(t *testing.T) {
+	l := newTimeline(t, 6, 1, pullsAndRollsBack)
+	l.pullsEndIn(pullRejected("OutOfpods"), "n00")
+	l.release("v2")
+	for range 120 {
+		l.run(10 * time.Second)
+		require.GreaterOrEqual(t, l.available(), 5)
+	}
+	l.requirePhase(pullFailed, "Make room for one more pod", "remove prePull")
+	require.Equal(t, []string{"n00"}, l.daemonNodes("v1"))
+	require.Equal(t, []string{"n00"}, l.plan.Rollout.NeedHelp)
+}
+
+func TestToleranceCoversAFullNode(t *testing.T) {
+	l := newTimeline(t, 6, 1, pullsAndRollsBack+", tolerateFailed: 1")
+	l.pullsEndIn(pullRejected("OutOfpods"), "n00")
+	l.release("v2")
+	l.run(20 * time.Minute)
+	l.requireUnattended("")
+	require.Len(t, l.daemonNodes("v2"), 6, "the stable revision needs no pull")
+}
+
+func TestOnlyAFewRejectedPullsAreRepeated(t *testing.T) {
+	l := newTimeline(t, 40, 20, pullsAndRollsBack)
+	l.pullsEndIn(pullRejected("SysctlForbidden"))
+	l.release("v2")
+	tried := map[string]bool{}
+	for range 40 {
+		l.run(10 * time.Second)
+		for _, p := range l.plan.Pulls {
+			tried[p.Node] = true
+		}
+	}
+	require.Len(t, tried, 30, "the budget, and ten nodes that step aside")
+	l.requirePhase(pullFailed)
+}
+
+func TestPauseEndsTheWaitForAPull(t *testing.T) {
+	l := newTimeline(t, 4, 1, pullsAndRollsBack)
+	l.pullsEndIn(pullRejected("OutOfpods"))
+	l.release("v2")
+	l.run(time.Minute)
+	l.setPolicy(pullsAndRollsBack + ", paused: true")
+	l.run(10 * time.Minute)
+	l.pull = nil
+	l.setPolicy(pullsAndRollsBack)
+	l.run(10 * time.Minute)
+	l.requireUnattended("")
+}
+
+func TestUndoWaitsForNoPullThatCannotRun(t *testing.T) {
+	// The plain undo of three nodes takes three minutes here.
+	for name, within := range map[string]time.Duration{"disk pressure": 4 * time.Minute, "refused create": 4 * time.Minute, "no sandbox": 19 * time.Minute} {
+		for _, method := range []string{"prePull: true", "inPlace: true", "prePull: true, gate: drained"} {
+			t.Run(fmt.Sprint(name, ", ", method), func(t *testing.T) {
+				l := newTimeline(t, 4, 1, method+", partition: 1")
+				l.release("v2")
+				l.run(10 * time.Minute)
+				require.Len(t, l.daemonNodes("v2"), 3)
+				hindrances()[name].start(l)
+				l.release("v1")
+				for range (within + time.Minute) / (10 * time.Second) {
+					l.run(10 * time.Second)
+					require.GreaterOrEqual(t, l.available(), 3)
+				}
+				require.Empty(t, l.daemonNodes("v2"))
+				l.run(time.Minute)
+				l.requireUnattended("")
+			})
+		}
+	}
+}
+
+func TestRepairWaitsForNoRejectedPull(t *testing.T) {
+	l := newTimeline(t, 1, 1, pullsAndRollsBack)
+	l.pullsEndIn(pullRejected("OutOfpods"))
+	l.release("v2")
+	l.run(6 * time.Minute)
+	l.crashImages("v1")
+	l.run(time.Minute)
+	require.Len(t, l.daemonNodes("v2"), 1)
+}
