@@ -138,7 +138,7 @@ func (c *Change) warnAboutMethod(plan *daemonset.Plan) {
 	if r := plan.Rollout; r != nil && r.Held > 0 {
 		c.warn(fmt.Sprintf("The gate %s holds %s. The update no longer waits for it. Check that its program releases them.", r.Method.Gate, plain.Count(r.Held, "node")))
 	}
-	if r := plan.Rollout; r != nil && r.FailedPulls > 0 {
+	if slices.ContainsFunc(plan.Nodes, func(n daemonset.NodeReport) bool { return n.Reason == daemonset.PullFailed }) {
 		c.warn("A pull of the new images fails. Without pre-pull, working pods are deleted anyway. To keep them, abort before a hand-back.")
 	}
 }

@@ -2,6 +2,7 @@ package simulate
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -15,6 +16,7 @@ func (s *simulation) readMethod(v *view, pods []rollout.Pod) {
 		v.pulled = s.options.Plan.CustomizePod != nil || len(v.lacking(s.template)) == 0
 	}
 	a := s.attempt
+	v.pulled = v.pulled || s.prePulls() && a.IsWayBack() && s.cannotRunPull(v.node)
 	if key := a.Rules.Method.Gate; key != "" {
 		_, answered := v.obj.Labels[key]
 		v.held = answered || v.request() != ""
@@ -23,6 +25,18 @@ func (s *simulation) readMethod(v *view, pods []rollout.Pod) {
 			return !p.Updated && !p.Terminating && (guessed || a.IsRequested(p.Object))
 		})
 	}
+}
+
+// cannotRunPull reports whether a pull pod of the node is rejected or overdue, or whether the record shows a missing one.
+func (s *simulation) cannotRunPull(n *node) bool {
+	a := s.attempt
+	for _, name := range slices.Sorted(maps.Keys(s.pulls)) {
+		if p := s.pulls[name]; p.node == n {
+			state := rollout.PullStateOf(p.obj)
+			return state == rollout.PullRejected || state == rollout.PullRunning && s.hasPassed(p.obj.CreationTimestamp.Time, s.deadline())
+		}
+	}
+	return len(a.Record.Pulls) > 0
 }
 
 // lacksVerdict reports whether the analysis has not passed the pod of a node.

@@ -24,7 +24,7 @@ type view struct {
 	reached          bool // the update can be the cause of a problem on the node
 	skipped          bool // the rules leave out the node, except for repairs
 	broken           bool // an outdated pod is broken
-	pulled           bool // the policy pulls first, and the node has the new images
+	pulled           bool // the policy pulls first, and the node has the new images or needs no pull
 	held, requested  bool // the node has a request or the label of the gate; the request applies to this attempt
 	failing          bool // the node is reached, and an updated pod is broken
 	sick             bool // the daemon was broken on the node before the update

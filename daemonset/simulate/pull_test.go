@@ -1,0 +1,23 @@
+package simulate_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+
+	"github.com/daemonplan/daemonplan/daemonset/simulate"
+)
+
+func TestNodeWithoutRoomForAPullPod(t *testing.T) {
+	const rollsBack = "prePull: true, maxFailed: {pods: 1, deadline: 5m, rollback: true}"
+	for text, want := range map[string]string{
+		"{" + rollsBack + "}":                    "Stalled after .*: 5 of 6 nodes complete, PullFailed",
+		"{" + rollsBack + ", tolerateFailed: 1}": "Complete after .*: 6 of 6 nodes complete",
+	} {
+		s := sixNodes()
+		s.Objects.Nodes[0].Status.Allocatable = corev1.ResourceList{corev1.ResourcePods: resource.MustParse("1")}
+		require.Regexp(t, want, simulate.Report(runAudited(t, s, methodOptions(text))))
+	}
+}
