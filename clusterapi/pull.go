@@ -18,10 +18,10 @@ func (a *applier) sendPull(ctx context.Context, m methodWrite) (*corev1.Pod, err
 	}
 	create := func(ctx context.Context) (*corev1.Pod, error) { return a.cfg.API.CreatePod(ctx, pull) }
 	stored, err := callForObject(ctx, a.Driver, m.Ref, create)
-	if !isRefusal(err) || a.plan.Template == nil {
+	if !isRefusal(err) {
 		return stored, err
 	}
-	spec := &a.plan.Template.Spec
+	spec := &a.daemonSet.Spec.Template.Spec
 	for _, from := range slices.Concat(spec.InitContainers, spec.Containers) {
 		if i := slices.IndexFunc(pull.Spec.Containers, func(c corev1.Container) bool { return c.Name == from.Name }); i >= 0 {
 			pull.Spec.Containers[i].Resources = corev1.ResourceRequirements{Requests: shared(from.Resources.Requests), Limits: shared(from.Resources.Limits)}

@@ -76,6 +76,11 @@ func (a *applier) holdUpdate() {
 	}
 	all, held := a.plan, a.plan.WithoutUpdate()
 	held.Rollback = all.Rollback
+	if all.Rollout != nil && all.Rollout.WayBack { // these repairs need no budget
+		held.Deletes = slices.DeleteFunc(slices.Clone(all.Deletes), func(d daemonset.PodDelete) bool {
+			return d.Reason != daemonset.OutdatedUnavailable && !slices.Contains(held.Deletes, d)
+		})
+	}
 	held.Requests = slices.DeleteFunc(slices.Clone(all.Requests), func(r daemonset.GateRequest) bool { return r.Token != "" && !a.doubted[r.Pod] })
 	held.Updates = slices.DeleteFunc(slices.Clone(all.Updates), func(u daemonset.PodUpdate) bool { return !a.doubted[u.Pod] })
 	a.reduce(held)

@@ -81,9 +81,10 @@ func (a *attempt) deadline() time.Duration {
 
 // hasRefusedPull reports whether a pull pod of the way back has not appeared. The other nodes then need none.
 func (a *attempt) hasRefusedPull() bool {
-	waits := a.state.Record.Pulls
-	return a.state.IsWayBack() && slices.ContainsFunc(listedNodes(waits), func(name string) bool {
-		return !a.now.Before(waits[name].Since.Add(pullRefused)) && a.pullOn(a.index[name]) == nil
+	r := &a.state.Record
+	return r.PullRefused || a.state.IsWayBack() && slices.ContainsFunc(listedNodes(r.Pulls), func(name string) bool {
+		n := a.index[name]
+		return n != nil && n.hasOutdatedPod() && a.pullOn(n) == nil && !a.now.Before(r.Pulls[name].Since.Add(pullRefused))
 	})
 }
 

@@ -17,14 +17,11 @@ import (
 // maxPullWaits limits rollout.Record.Pulls.
 const maxPullWaits = 10
 
-// notePulls sets Record.Pulls. Almost all pull pods start at once. To save writes, it only samples the planned ones.
+// notePulls sets Record.Pulls and Record.PullRefused. Almost all pull pods start at once. To save writes, it only samples the planned ones.
 func (a *attempt) notePulls(plan *Plan, r *rollout.Record) {
 	before, interval := r.Pulls, a.deadline()
-	if r.Pulls = nil; !a.prePulls() || a.outdated == 0 {
-		return
-	}
-	if a.hasRefusedPull() {
-		r.Pulls = before
+	pulls := a.prePulls() && a.outdated > 0
+	if r.Pulls, r.PullRefused = nil, pulls && a.hasRefusedPull(); !pulls || r.PullRefused {
 		return
 	}
 	r.Pulls = map[string]rollout.PullWait{}

@@ -257,6 +257,20 @@ func TestUndoWaitsForNoPullThatCannotRun(t *testing.T) {
 	}
 }
 
+func TestEvictionDuringAnUndoIsNoRefusedPull(t *testing.T) {
+	l := newTimeline(t, 4, 1, "prePull: true, partition: 1")
+	l.release("v2")
+	l.run(10 * time.Minute)
+	l.release("v1")
+	l.sync()
+	for _, p := range l.podsOn(l.plan.Pulls[0].Node) {
+		l.removePod(p.Name)
+	}
+	l.pullsEndIn(pullError("ErrImagePull", "not found"))
+	l.run(3 * time.Minute)
+	require.Len(t, l.daemonNodes("v2"), 2)
+}
+
 func TestRepairWaitsForNoRejectedPull(t *testing.T) {
 	l := newTimeline(t, 1, 1, pullsAndRollsBack)
 	l.pullsEndIn(pullRejected("OutOfpods"))
