@@ -3,6 +3,8 @@ package main
 
 import (
 	"context"
+	"flag"
+	"fmt"
 	"log"
 	"os"
 	"time"
@@ -15,8 +17,11 @@ import (
 )
 
 func main() {
-	if len(os.Args) != 4 || len(validation.IsQualifiedName(os.Args[3])) > 0 {
-		log.Fatal("usage: drain NAMESPACE DAEMONSET GATE, where GATE is a label key such as example.com/drained")
+	flags := flag.NewFlagSet("drain", flag.ContinueOnError)
+	limit := flags.Int("max-held", 1, "the most `nodes` that the program holds at the same time")
+	if flags.Parse(os.Args[1:]) != nil || *limit < 1 || flags.NArg() != 3 || len(validation.IsQualifiedName(flags.Arg(2))) > 0 {
+		log.Fatal("usage: drain NAMESPACE DAEMONSET GATE, where GATE is a label key such as example.com/drained\n" +
+			"Put -max-held=N first to hold up to N nodes at the same time. N must be 1 or more.")
 	}
 	rules := clientcmd.NewDefaultClientConfigLoadingRules()
 	config, err := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, &clientcmd.ConfigOverrides{}).ClientConfig()
@@ -28,10 +33,13 @@ func main() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	g := gate.Gate{Client: client, Namespace: os.Args[1], Name: os.Args[2], Label: os.Args[3]}
-	for now := range time.Tick(5 * time.Second) {
-		if err := g.Sync(context.Background(), now); err != nil {
+	g := gate.Gate{Client: client, Namespace: flags.Arg(0), Name: flags.Arg(1), Label: flags.Arg(2), MaxHeld: *limit}
+	for last := ""; ; {
+		time.Sleep(5 * time.Second) // no ticker, so that the next list shows a patch that has timed out
+		err := g.Sync(context.Background(), time.Now())
+		if err != nil && err.Error() != last {
 			log.Print(err)
 		}
+		last = fmt.Sprint(err)
 	}
 }

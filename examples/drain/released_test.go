@@ -58,8 +58,8 @@ func TestReleasedExitStatuses(t *testing.T) {
 	}
 }
 
-// releasedCluster serves a node in each state that commit 1883398 stores, and sends each patch to the channel.
-func releasedCluster(t *testing.T, patches chan<- [2]string) http.Handler {
+// releasedCluster serves the named nodes, and sends each patch to the channel. There is a node for each state that commit 1883398 stores.
+func releasedCluster(t *testing.T, patches chan<- [2]string, names ...string) http.Handler {
 	t.Helper()
 	pod := func(node, token string) string {
 		return fmt.Sprintf(`{"metadata":{"labels":{"daemonplan.dev/update-request":%q},"ownerReferences":[{"uid":"u","controller":true}]},
@@ -91,8 +91,15 @@ func releasedCluster(t *testing.T, patches chan<- [2]string) http.Handler {
 	list := func(items ...string) string { return `{"items":[` + strings.Join(items, ",") + `]}` }
 	serve("GET /apis/apps/v1/namespaces/storage/daemonsets/driver", `{"metadata":{"uid":"u"},"spec":{"selector":{"matchLabels":{"a":"b"}}}}`)
 	serve("GET /api/v1/namespaces/storage/pods", list(pod("requested", token), pod("empty", token), pod("updated", ""), pod("earlier-cordon", "")))
-	serve("GET /api/v1/nodes", list(`{"metadata":{"name":"requested","resourceVersion":"1"}}`,
-		cordoned("empty", "working", mark), cordoned("updated", token, mark), cordoned("earlier-cordon", token, "")))
+	nodes := map[string]string{
+		"requested": `{"metadata":{"name":"requested","resourceVersion":"1"}}`,
+		"empty":     cordoned("empty", "working", mark), "updated": cordoned("updated", token, mark), "earlier-cordon": cordoned("earlier-cordon", token, ""),
+	}
+	var served []string
+	for _, name := range names {
+		served = append(served, nodes[name])
+	}
+	serve("GET /api/v1/nodes", list(served...))
 	serve("GET /api/v1/pods", list())
 	serve("PATCH /api/v1/nodes/", "{}")
 	return mux
@@ -110,8 +117,27 @@ func TestReleasedNodes(t *testing.T) {
 		"updated":        patch("null", "null", false),
 		"earlier-cordon": patch("null", "null", true),
 	}
+	for _, test := range []struct{ name, flags, nodes string }{
+		{"no node is held", "", "requested"},
+		{"more nodes are held than the limit", "", "empty updated earlier-cordon"},
+		{"the flag raises the limit", "-max-held=4", "requested empty updated earlier-cordon"},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			t.Parallel()
+			nodes := strings.Fields(test.nodes)
+			got := firstPatches(t, test.flags+" storage driver example.com/drained", nodes)
+			for _, node := range nodes {
+				assert.JSONEq(t, want[node], got[node], node)
+			}
+		})
+	}
+}
+
+// firstPatches runs the program until it has sent as many patches as there are nodes.
+func firstPatches(t *testing.T, args string, nodes []string) map[string]string {
+	t.Helper()
 	patches, ended := make(chan [2]string), make(chan struct{})
-	cmd := program(t, releasedCluster(t, patches), "storage driver example.com/drained")
+	cmd := program(t, releasedCluster(t, patches, nodes...), args)
 	var out []byte
 	go func() {
 		defer close(ended)
@@ -119,7 +145,7 @@ func TestReleasedNodes(t *testing.T) {
 	}()
 	t.Cleanup(func() { <-ended })
 	got := map[string]string{}
-	for range want {
+	for range nodes {
 		select {
 		case p := <-patches:
 			got[p[0]] = p[1]
@@ -127,7 +153,5 @@ func TestReleasedNodes(t *testing.T) {
 			t.Fatalf("the program has ended after the patches %v: %s", got, out)
 		}
 	}
-	for node, patch := range want {
-		assert.JSONEq(t, patch, got[node], node)
-	}
+	return got
 }

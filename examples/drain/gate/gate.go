@@ -10,11 +10,15 @@ import (
 	"time"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/placement"
 	"github.com/daemonplan/daemonplan/rollout"
+	"github.com/daemonplan/daemonplan/rollout/policy"
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/yaml"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/kubectl/pkg/drain"
 )
@@ -22,26 +26,69 @@ import (
 // evictable excludes this program and pull pods. With CRI-O a pull pod never ends, and would block the drain.
 const evictable = "app.kubernetes.io/name!=daemonplan-drain,!" + daemonset.PullLabel
 
+// cutoffAnnotation contains the creation time of the newest pod at the first eviction. Newer pods bypass the cordon, and stay.
+const cutoffAnnotation = "daemonplan.dev/drain-cutoff"
+
 // Gate answers the requests of one DaemonSet. All its state is on the nodes, so it can restart at any time.
 type Gate struct {
 	Client          kubernetes.Interface
 	Namespace, Name string // of the DaemonSet
 	Label           string // the gate of the rollout policy; a node annotation with this key marks our own cordon
+	MaxHeld         int    // the most nodes with the label or that annotation; less than 1 means 1
 }
 
-// Sync does the next step on each node. It waits for no pod, so callers repeat it, also after an error.
+// Sync does the next step on each node. It waits for no pod, so callers repeat it, also after an error, but never in parallel.
+// The error also names nodes that wait, ignored requests and pods that stay.
 func (g Gate) Sync(ctx context.Context, now time.Time) error {
-	ds, err := g.Client.AppsV1().DaemonSets(g.Namespace).Get(ctx, g.Name, metav1.GetOptions{})
-	if err != nil {
-		return err
-	}
 	nodes, err := g.Client.CoreV1().Nodes().List(ctx, metav1.ListOptions{})
 	if err != nil {
 		return err
 	}
+	daemons, err := g.readDaemons(ctx, nodes.Items, now)
+	if err != nil && !apierrors.IsNotFound(err) { // a deleted DaemonSet awaits no pod, so its nodes are released
+		return err
+	}
+	var held, waiting, ignored []string
+	for node := range slices.Values(nodes.Items) {
+		if g.holds(&node) {
+			held = append(held, node.Name)
+		}
+	}
+	for node := range slices.Values(nodes.Items) {
+		d := daemons[node.Name]
+		switch {
+		case d.token != "" && !d.gated:
+			ignored, d.token = append(ignored, node.Name), ""
+		case d.token == "" || g.holds(&node):
+		case len(held) < max(g.MaxHeld, 1):
+			held = append(held, node.Name) // even if the patch fails, because the API server may have stored it
+		default:
+			waiting, d.token = append(waiting, node.Name), ""
+		}
+		if failure := g.step(ctx, &node, d); failure != nil {
+			err = errors.Join(err, fmt.Errorf("node %s: %w", node.Name, failure))
+		}
+	}
+	return errors.Join(err, notice(fmt.Sprintf("nodes that wait, because the held nodes %.200s reach the limit", fmt.Sprint(held)), waiting),
+		notice("ignored requests, because the policy lacks this gate or the DaemonSet excludes the node", ignored))
+}
+
+// daemon is the state of the DaemonSet on one node.
+type daemon struct {
+	token   string
+	gated   bool // the policy and the template allow a request
+	awaited bool // the node must have a pod, but has no available one
+}
+
+// readDaemons returns the state by node name.
+func (g Gate) readDaemons(ctx context.Context, nodes []corev1.Node, now time.Time) (map[string]daemon, error) {
+	ds, err := g.Client.AppsV1().DaemonSets(g.Namespace).Get(ctx, g.Name, metav1.GetOptions{})
+	if err != nil {
+		return nil, err
+	}
 	pods, err := g.Client.CoreV1().Pods(g.Namespace).List(ctx, metav1.ListOptions{LabelSelector: metav1.FormatLabelSelector(ds.Spec.Selector)})
 	if err != nil {
-		return err
+		return nil, err
 	}
 	tokens, health := map[string]string{}, map[string]rollout.Health{}
 	for i := range pods.Items {
@@ -51,44 +98,59 @@ func (g Gate) Sync(ctx context.Context, now time.Time) error {
 			health[pod.Spec.NodeName], _ = rollout.HealthOf(pod, ds.Spec.MinReadySeconds, now)
 		}
 	}
-	var errs []error
-	for node := range slices.Values(nodes.Items) {
-		if err := g.step(ctx, &node, tokens[node.Name], health[node.Name]); err != nil {
-			errs = append(errs, fmt.Errorf("node %s: %w", node.Name, err))
-		}
+	var spec struct{ Gate string } // not policy.Parse, which refuses the fields of a newer controller
+	text := ds.Annotations[policy.Annotation]
+	named := text == "" || yaml.Unmarshal([]byte(text), &spec) == nil && spec.Gate == g.Label
+	matcher, daemons := placement.NewMatcher(&ds.Spec.Template.Spec, placement.Options{ComparisonTolerations: true}), map[string]daemon{}
+	for node := range slices.Values(nodes) {
+		runs := matcher.Decide(&node).ShouldContinueRunning()
+		daemons[node.Name] = daemon{token: tokens[node.Name], gated: named && runs, awaited: runs && health[node.Name] != rollout.Available}
 	}
-	return errors.Join(errs...)
+	return daemons, nil
 }
 
-func (g Gate) step(ctx context.Context, node *corev1.Node, token string, health rollout.Health) error {
-	answer, held := node.Labels[g.Label]
+func (g Gate) holds(node *corev1.Node) bool {
+	return metav1.HasLabel(node.ObjectMeta, g.Label) || metav1.HasAnnotation(node.ObjectMeta, g.Label)
+}
+
+func (g Gate) step(ctx context.Context, node *corev1.Node, d daemon) error {
 	mark, ours := node.Annotations[g.Label]
-	switch {
-	case token == "" && (held || ours) && health == rollout.Available: // the pod is updated, or the request was withdrawn
-		return g.patch(ctx, node, "", "", node.Spec.Unschedulable && !ours)
-	case token == "":
+	switch answer := node.Labels[g.Label]; {
+	case d.token == "" && g.holds(node) && !d.awaited: // the pod is updated, or the request was withdrawn
+		return g.patch(ctx, node, state{cordon: node.Spec.Unschedulable && !ours})
+	case d.token == "":
 		return nil
 	case !node.Spec.Unschedulable:
-		return g.patch(ctx, node, rollout.GateWorking, "cordoned", true)
-	case answer == token:
+		return g.patch(ctx, node, state{answer: rollout.GateWorking, mark: "cordoned", cordon: true})
+	case answer == d.token:
 		return nil
+	case answer != rollout.GateWorking: // the node must count for the limit before it loses a pod
+		return g.patch(ctx, node, state{answer: rollout.GateWorking, mark: mark, cordon: true})
 	}
-	next, err := g.evict(ctx, node.Name, token)
-	if next == answer {
-		return err
-	}
-	return errors.Join(err, g.patch(ctx, node, next, mark, true))
+	return g.evict(ctx, node, d.token)
 }
 
-// evict tries each eviction once, so that the next Sync sees a withdrawn request. It returns the token if the node is empty.
-func (g Gate) evict(ctx context.Context, node, token string) (answer string, err error) {
+// evict tries each eviction once, so that the next Sync sees a withdrawn request. It answers with the token if no pod must leave.
+func (g Gate) evict(ctx context.Context, node *corev1.Node, token string) error {
+	mark, cutoff := node.Annotations[g.Label], node.Annotations[cutoffAnnotation]
+	var late []string
 	helper := drain.Helper{Ctx: ctx, Client: g.Client, PodSelector: evictable, IgnoreAllDaemonSets: true, GracePeriodSeconds: -1}
-	list, errs := helper.GetPodsForDeletion(node)
-	if len(errs) > 0 {
-		return rollout.GateWorking, errors.Join(errs...)
-	}
-	if len(list.Pods()) == 0 {
-		return token, nil
+	helper.AdditionalFilters = append(helper.AdditionalFilters, func(pod corev1.Pod) drain.PodDeleteStatus {
+		if cutoff != "" && created(&pod) > cutoff {
+			late = append(late, pod.Namespace+"/"+pod.Name)
+			return drain.MakePodDeleteStatusSkip()
+		}
+		return drain.MakePodDeleteStatusOkay()
+	})
+	list, errs := helper.GetPodsForDeletion(node.Name)
+	switch {
+	case len(errs) > 0:
+		return errors.Join(errs...)
+	case len(list.Pods()) == 0:
+		return errors.Join(g.patch(ctx, node, state{answer: token, mark: mark, cordon: true}), notice("pods that came despite the cordon, and stay", late))
+	case cutoff == "":
+		newest := slices.MaxFunc(list.Pods(), func(a, b corev1.Pod) int { return a.CreationTimestamp.Compare(b.CreationTimestamp.Time) })
+		return g.patch(ctx, node, state{answer: rollout.GateWorking, mark: mark, cutoff: created(&newest), cordon: true})
 	}
 	for pod := range slices.Values(list.Pods()) {
 		if pod.DeletionTimestamp != nil {
@@ -98,24 +160,44 @@ func (g Gate) evict(ctx context.Context, node, token string) (answer string, err
 			errs = append(errs, fmt.Errorf("evict %s/%s: %w", pod.Namespace, pod.Name, err))
 		}
 	}
-	return rollout.GateWorking, errors.Join(errs...)
+	return errors.Join(errs...)
 }
 
-// patch writes the label, the annotation and the cordon together, unless the node has changed. An empty value removes its key.
-func (g Gate) patch(ctx context.Context, node *corev1.Node, answer, mark string, cordon bool) error { //nolint:revive // one value for each patched field
+func created(pod *corev1.Pod) string { return pod.CreationTimestamp.UTC().Format(time.RFC3339) }
+
+// state is what the program stores on a node. An empty value removes its key.
+type state struct {
+	answer, mark, cutoff string
+	cordon               bool
+}
+
+// patch writes the whole state together, unless the node has changed.
+func (g Gate) patch(ctx context.Context, node *corev1.Node, s state) error {
 	type object = map[string]any
-	entry := func(value string) object {
+	orNil := func(value string) any {
 		if value == "" {
-			return object{g.Label: nil}
+			return nil
 		}
-		return object{g.Label: value}
+		return value
+	}
+	annotations := object{g.Label: orNil(s.mark)}
+	if s.cutoff != node.Annotations[cutoffAnnotation] {
+		annotations[cutoffAnnotation] = orNil(s.cutoff)
 	}
 	patch, err := json.Marshal(object{
-		"metadata": object{"resourceVersion": node.ResourceVersion, "labels": entry(answer), "annotations": entry(mark)},
-		"spec":     object{"unschedulable": cordon},
+		"metadata": object{"resourceVersion": node.ResourceVersion, "labels": object{g.Label: orNil(s.answer)}, "annotations": annotations},
+		"spec":     object{"unschedulable": s.cordon},
 	})
 	if err == nil {
 		_, err = g.Client.CoreV1().Nodes().Patch(ctx, node.Name, types.MergePatchType, patch, metav1.PatchOptions{})
 	}
 	return err
+}
+
+// notice returns one short line, or nil without names.
+func notice(text string, names []string) error {
+	if len(names) == 0 {
+		return nil
+	}
+	return fmt.Errorf("%s: %.1000s", text, fmt.Sprint(names))
 }
