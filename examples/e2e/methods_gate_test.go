@@ -17,12 +17,14 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-const drainedLabel = "example.com/drained"
+// drainedLabel returns a gate for each fixture, because each DaemonSet needs its own label.
+func (s *fixture) drainedLabel() string { return "example.com/" + s.ns }
 
 // gate runs examples/drain. Node 0 has a workload with a disruption budget, and the program. A person has cordoned node 1.
 func (r *methodRunner) gate(t *testing.T) {
 	t.Helper()
-	s, nodes := r.start(t, 2, "inPlace: true\ngate: "+drainedLabel, pullAlways)
+	s, nodes := r.start(t, 2, "inPlace: true", pullAlways)
+	s.change(r.policy("inPlace: true\ngate: " + s.drainedLabel()))
 	d, before := newDrainFixture(s), s.uids()
 	s.changeNode(s.node(1), func(node *corev1.Node) { node.Spec.Unschedulable = true })
 	blocked := func() bool { return strings.Contains(fmt.Sprint(d.err), "disruption budget") }
@@ -55,7 +57,7 @@ func (r *methodRunner) gate(t *testing.T) {
 	s.waitForEnd()
 	assert.Equal(t, before, s.uids())
 
-	s.change(r.policy("gate: " + drainedLabel))
+	s.change(r.policy("gate: " + s.drainedLabel()))
 	s.change(image("v5"))
 	d.until("both pods are replaced", func() bool { return s.versions() == "v5:2" && released() })
 	s.waitForEnd()
@@ -69,9 +71,21 @@ type drainFixture struct {
 	err     error                // of the last Sync
 }
 
-func newDrainFixture(s *fixture) *drainFixture {
+// drainAccount returns a client with the role of the example.
+func (s *fixture) drainAccount() kubernetes.Interface {
 	s.kubectl("", "apply", "--server-side", "-f", "../drain/role.yaml")
 	s.kubectl("", "create", "clusterrolebinding", s.ns, "--clusterrole=daemonplan-drain", "--user="+s.ns)
+	return s.clientOf(s.ns)
+}
+
+func (s *fixture) clientOf(user string) kubernetes.Interface {
+	config := rest.CopyConfig(s.plane.Config)
+	config.Impersonate.UserName = user
+	return kubernetes.NewForConfigOrDie(config)
+}
+
+func newDrainFixture(s *fixture) *drainFixture {
+	account := s.drainAccount()
 	owner, err := s.client.CoreV1().ConfigMaps(s.ns).Create(s.ctx, &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: "owner"}}, metav1.CreateOptions{})
 	require.NoError(s.t, err)
 	for _, name := range []string{"workload", "daemonplan-drain"} {
@@ -86,9 +100,7 @@ func newDrainFixture(s *fixture) *drainFixture {
 	}
 	s.kubectl("", "create", "pdb", "workload", "--selector=app.kubernetes.io/name=workload", "--min-available=1")
 	s.kubectl("", "wait", "pdb/workload", "--for=jsonpath={.status.currentHealthy}=1", "--timeout=2m")
-	config := rest.CopyConfig(s.plane.Config)
-	config.Impersonate.UserName = s.ns
-	return &drainFixture{fixture: s, account: kubernetes.NewForConfigOrDie(config)}
+	return &drainFixture{fixture: s, account: account}
 }
 
 // until uses a new Gate for each Sync, like a program that restarts all the time.
@@ -96,7 +108,7 @@ func (d *drainFixture) until(what string, done func() bool) {
 	d.t.Helper()
 	d.eventually(what, func() (bool, string) {
 		time.Sleep(250 * time.Millisecond)
-		d.err = gate.Gate{Client: d.account, Namespace: d.ns, Name: daemonSetName, Label: drainedLabel}.Sync(d.ctx, time.Now())
+		d.err = gate.Gate{Client: d.account, Namespace: d.ns, Name: daemonSetName, Label: d.drainedLabel()}.Sync(d.ctx, time.Now())
 		first, second := d.state(0), d.state(1)
 		require.True(d.t, strings.HasPrefix(second, "cordon"), "the cordon of the person stays")
 		require.True(d.t, first == "" || second == "cordon", "two nodes are held: %q, %q", first, second)
@@ -108,8 +120,8 @@ func (d *drainFixture) until(what string, done func() bool) {
 func (d *drainFixture) state(i int) string {
 	node, err := d.client.CoreV1().Nodes().Get(d.ctx, d.node(i), metav1.GetOptions{})
 	require.NoError(d.t, err)
-	text := node.Labels[drainedLabel]
-	if metav1.HasAnnotation(node.ObjectMeta, drainedLabel) {
+	text := node.Labels[d.drainedLabel()]
+	if metav1.HasAnnotation(node.ObjectMeta, d.drainedLabel()) {
 		text = "ours " + text
 	}
 	if node.Spec.Unschedulable {

@@ -55,6 +55,7 @@ func TestMethods(t *testing.T) {
 		t.Run("default-role", r.defaultRole)
 		r.grantMethods(t)
 		r.runCases(t, &sync.WaitGroup{})
+		t.Run("drain-limit", r.drainLimit)
 	})
 }
 
