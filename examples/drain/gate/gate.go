@@ -48,18 +48,14 @@ func (g Gate) Sync(ctx context.Context, now time.Time) error {
 	if err != nil && !apierrors.IsNotFound(err) { // a deleted DaemonSet awaits no pod, so its nodes are released
 		return err
 	}
-	var held, waiting, ignored []string
-	for node := range slices.Values(nodes.Items) {
-		if g.holds(&node) {
-			held = append(held, node.Name)
-		}
-	}
+	held := g.heldNodes(nodes.Items)
+	var waiting, ignored []string
 	for node := range slices.Values(nodes.Items) {
 		d := daemons[node.Name]
 		switch {
 		case d.token != "" && !d.gated:
 			ignored, d.token = append(ignored, node.Name), ""
-		case d.token == "" || g.holds(&node):
+		case d.token == "" || slices.Contains(held, node.Name):
 		case len(held) < max(g.MaxHeld, 1):
 			held = append(held, node.Name) // even if the patch fails, because the API server may have stored it
 		default:
@@ -109,14 +105,19 @@ func (g Gate) readDaemons(ctx context.Context, nodes []corev1.Node, now time.Tim
 	return daemons, nil
 }
 
-func (g Gate) holds(node *corev1.Node) bool {
-	return metav1.HasLabel(node.ObjectMeta, g.Label) || metav1.HasAnnotation(node.ObjectMeta, g.Label)
+func (g Gate) heldNodes(nodes []corev1.Node) (names []string) {
+	for node := range slices.Values(nodes) {
+		if metav1.HasLabel(node.ObjectMeta, g.Label) || metav1.HasAnnotation(node.ObjectMeta, g.Label) {
+			names = append(names, node.Name)
+		}
+	}
+	return names
 }
 
 func (g Gate) step(ctx context.Context, node *corev1.Node, d daemon) error {
 	mark, ours := node.Annotations[g.Label]
-	switch answer := node.Labels[g.Label]; {
-	case d.token == "" && g.holds(node) && !d.awaited: // the pod is updated, or the request was withdrawn
+	switch answer, held := node.Labels[g.Label]; {
+	case d.token == "" && (held || ours) && !d.awaited: // the pod is updated, or the request was withdrawn
 		return g.patch(ctx, node, state{cordon: node.Spec.Unschedulable && !ours})
 	case d.token == "":
 		return nil
