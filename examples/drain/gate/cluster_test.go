@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/daemonplan/daemonplan/daemonset/plantest"
+	"github.com/daemonplan/daemonplan/rollout"
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -16,9 +18,7 @@ import (
 	"k8s.io/client-go/kubernetes/fake"
 	clienttesting "k8s.io/client-go/testing"
 
-	"github.com/daemonplan/daemonplan/daemonset/plantest"
 	"github.com/daemonplan/daemonplan/examples/drain/gate"
-	"github.com/daemonplan/daemonplan/rollout"
 )
 
 const label, token = "example.com/drained", "token"
@@ -55,7 +55,7 @@ func newCluster(t *testing.T, nodes string) *cluster {
 	return c
 }
 
-func (c *cluster) evict(action clienttesting.Action) (bool, runtime.Object, error) {
+func (c *cluster) evict(action clienttesting.Action) (bool, runtime.Object, error) { //nolint:revive // the signature of a reactor
 	create, _ := action.(clienttesting.CreateAction)
 	eviction, _ := create.GetObject().(*policyv1.Eviction)
 	if c.onEvict != nil {
@@ -68,7 +68,7 @@ func (c *cluster) evict(action clienttesting.Action) (bool, runtime.Object, erro
 }
 
 // listByNode applies the field selector, which the fake client ignores.
-func (c *cluster) listByNode(action clienttesting.Action) (bool, runtime.Object, error) {
+func (c *cluster) listByNode(action clienttesting.Action) (bool, runtime.Object, error) { //nolint:revive // the signature of a reactor
 	request, _ := action.(clienttesting.ListAction)
 	_, all, err := clienttesting.ObjectReaction(c.client.Tracker())(action)
 	list, _ := all.(*corev1.PodList)

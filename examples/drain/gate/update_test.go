@@ -7,17 +7,16 @@ import (
 	"testing"
 	"time"
 
-	"github.com/stretchr/testify/require"
-	appsv1 "k8s.io/api/apps/v1"
-	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
-
 	"github.com/daemonplan/daemonplan/clusterapi"
 	"github.com/daemonplan/daemonplan/clusterapi/fake"
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/plantest"
 	"github.com/daemonplan/daemonplan/rollout/policy"
+	"github.com/stretchr/testify/require"
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 )
 
 const updatedNodes = "a b c d e f"
@@ -29,9 +28,16 @@ func TestLimitBelowTheBudgetFinishesTheUpdate(t *testing.T) {
 		"tolerateFailed: 2", "waves: [{zone: '0'}, {zone: '1'}]", "maxFailed: {pods: 1, deadline: 1m, rollback: true}",
 	} {
 		for _, releases := range [][]string{ // an image fails on the nodes after its "-"
-			{"v1", "v2"}, {"v1-be", "v2"}, {"v1-cdef", "v2"},
-			{"v1", "v2-abcdef", "v3"}, {"v1", "v2-abcdef", "v1"}, {"v1-ef", "v2-abcdef", "v3"},
-			{"v1", "v2-f", "v3"}, {"v1", "v2-c", "v3"}, {"v1", "v2-d", "v1"}, {"v1-f", "v2-f", "v3"},
+			{"v1", "v2"},
+			{"v1-be", "v2"},
+			{"v1-cdef", "v2"},
+			{"v1", "v2-abcdef", "v3"},
+			{"v1", "v2-abcdef", "v1"},
+			{"v1-ef", "v2-abcdef", "v3"},
+			{"v1", "v2-f", "v3"},
+			{"v1", "v2-c", "v3"},
+			{"v1", "v2-d", "v1"},
+			{"v1-f", "v2-f", "v3"},
 		} {
 			t.Run(fmt.Sprint(spec, releases), func(t *testing.T) {
 				u := newUpdate(t, spec, releases[0])
