@@ -14,8 +14,8 @@ import (
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
-// maxPullWaits limits rollout.Record.Pulls.
-const maxPullWaits = 10
+// maxPullWaits limits rollout.Record.Pulls, as its documentation says.
+const maxPullWaits = 100
 
 // notePulls sets Record.Pulls and Record.PullRefused. Almost all pull pods start at once. To save writes, it only samples the planned ones.
 func (a *attempt) notePulls(plan *Plan, r *rollout.Record) {
@@ -35,9 +35,11 @@ func (a *attempt) notePulls(plan *Plan, r *rollout.Record) {
 	} else {
 		a.noteRejectedPulls(r.Pulls)
 	}
-	if len(plan.Pulls) > 0 && len(r.Pulls) == 0 && !a.now.Before(r.LastAwaited.Add(interval)) {
-		r.LastAwaited = planTime(a.now).Truncate(time.Second)
-		r.Pulls[plan.Pulls[0].Node] = rollout.PullWait{Since: r.LastAwaited}
+	for _, pull := range plan.Pulls {
+		if _, listed := r.Pulls[pull.Node]; !listed && len(r.Pulls) < maxPullWaits && !a.now.Before(r.LastAwaited.Add(interval)) {
+			r.LastAwaited = planTime(a.now).Truncate(time.Second)
+			r.Pulls[pull.Node] = rollout.PullWait{Since: r.LastAwaited}
+		}
 	}
 }
 

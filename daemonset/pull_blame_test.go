@@ -197,17 +197,27 @@ func TestFullNodeLetsOtherNodesUpdate(t *testing.T) {
 	require.Equal(t, []string{"n00"}, l.plan.Rollout.NeedHelp)
 }
 
-func TestToleranceCoversAFullNode(t *testing.T) {
-	l := newTimeline(t, 6, 1, pullsAndRollsBack+", tolerateFailed: 1")
-	l.pullsEndIn(pullRejected("OutOfpods"), "n00")
-	l.release("v2")
-	l.run(20 * time.Minute)
-	l.requireUnattended("")
-	require.Len(t, l.daemonNodes("v2"), 6, "the stable revision needs no pull")
+func TestToleranceCoversFullNodes(t *testing.T) {
+	for nodes, full := range map[int]int{6: 1, 120: 12} {
+		l := newTimeline(t, nodes, nodes/6, fmt.Sprint(pullsAndRollsBack, ", tolerateFailed: ", full))
+		l.pullsEndIn(pullRejected("OutOfpods"), l.nodesWith("v1")[:full]...)
+		l.release("v2")
+		l.run(15 * time.Minute)
+		l.requireUnattended("")
+		require.Len(t, l.daemonNodes("v2"), nodes, "the stable revision needs no pull")
+	}
 }
 
-func TestOnlyAFewRejectedPullsAreRepeated(t *testing.T) {
-	l := newTimeline(t, 40, 20, pullsAndRollsBack)
+func TestRefusedPullsUseUpTheTolerance(t *testing.T) {
+	l := newTimeline(t, 4, 1, pullsAndRollsBack+", tolerateFailed: 1")
+	l.noPulls = true
+	l.release("v2")
+	l.run(16 * time.Minute)
+	l.requirePhase(pullFailed, "node n01 cannot be created")
+}
+
+func TestManyRejectedPullsStallTheUpdate(t *testing.T) {
+	l := newTimeline(t, 130, 20, pullsAndRollsBack+", tolerateFailed: 130")
 	l.pullsEndIn(pullRejected("SysctlForbidden"))
 	l.release("v2")
 	tried := map[string]bool{}
@@ -217,7 +227,7 @@ func TestOnlyAFewRejectedPullsAreRepeated(t *testing.T) {
 			tried[p.Node] = true
 		}
 	}
-	require.Len(t, tried, 30, "the budget, and ten nodes that step aside")
+	require.Len(t, tried, 120, "the budget, and 100 nodes that step aside")
 	l.requirePhase(pullFailed)
 }
 

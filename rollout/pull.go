@@ -97,8 +97,11 @@ func (s *nodeState) hasLasted(since time.Time, d time.Duration) bool {
 	return s.hasCome(later(since, s.readyChanged()).Add(d))
 }
 
-// blocksPull reports whether the update waits for a pull that cannot run.
-func (s *nodeState) blocksPull() bool { return s.pull == pullBlocked && s.blame.why == PullFailed }
+// hasTolerablePull reports whether the update waits for a pull that cannot run. It is false if Record.Pulls is full, because the nodes
+// in it must then stall the update for those that do not fit.
+func (s *nodeState) hasTolerablePull() bool {
+	return s.pull == pullBlocked && s.blame.why == PullFailed && len(s.attempt.Record.Pulls) < maxPulls
+}
 
 func blamesImage(c corev1.ContainerStatus) bool {
 	w := c.State.Waiting
@@ -106,7 +109,7 @@ func blamesImage(c corev1.ContainerStatus) bool {
 }
 
 // waitsForNextPull reports whether the node leaves its place in the budget to others, until its rejected pull pod is replaced.
-// The record lists only a few such nodes, so that not every node gets a pull pod each minute.
+// The record lists a limited number of such nodes, so that not every node gets a pull pod each minute.
 func (s *nodeState) waitsForNextPull() bool {
 	_, listed := s.attempt.Record.Pulls[s.Name]
 	return listed && PullStateOf(s.Pull) == PullRejected && s.outdated != nil && s.outdated.Health != NotReady && !s.attempt.IsWayBack()

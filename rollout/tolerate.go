@@ -29,7 +29,7 @@ func (s *nodeState) isTolerated() bool {
 func (s *nodeState) isTolerable() bool {
 	stage := s.attempt.openStage()
 	isCanary := stage != nil && stage.Canary && s.attempt.Record.Passed == 0 && s.belongsTo(stage)
-	return s.tolerates() && !isCanary && !s.refused && (s.isTouched() && (s.fails() || s.isOverdue()) || s.blocksPull())
+	return s.tolerates() && !isCanary && !s.refused && (s.isTouched() && (s.fails() || s.isOverdue()) || s.hasTolerablePull())
 }
 
 // leaveOut frees an excused node from the budget. A node behind a gate stays in it, because the gate can have drained the node.
