@@ -1,0 +1,42 @@
+package clusterapi
+
+import (
+	"context"
+	"errors"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"github.com/daemonplan/daemonplan/daemonset"
+)
+
+var errNoUpdater = errors.New("the adapter does not implement clusterapi.PodUpdater")
+
+// sendPatch deletes the pod instead if it cannot be updated in place.
+func (a *applier) sendPatch(ctx context.Context, m methodWrite) Write {
+	w := m.Write
+	stored, err := callForObject(ctx, a.Driver, w.Ref, func(ctx context.Context) (*corev1.Pod, error) {
+		if w.Verb == SetRequest {
+			return a.cfg.API.PatchPod(ctx, w.Ref, m.patch)
+		}
+		if updater, ok := a.cfg.API.(PodUpdater); ok {
+			return updater.UpdatePod(ctx, w.Ref, m.patch)
+		}
+		return nil, errNoUpdater
+	})
+	switch err = PatchError(err, corev1.Resource("pods"), w.Ref); {
+	case err == nil:
+		w.Outcome = Done
+		a.expectUpdate(daemonset.PodKind, stored)
+	case apierrors.IsConflict(err), apierrors.IsNotFound(err):
+		w.Outcome = Skipped
+	case w.Verb == UpdatePod && (apierrors.IsInvalid(err) || errors.Is(err, errNoUpdater)):
+		// Package status knows by the first two words that this is no stall.
+		note := truncate("Replacing pod " + w.Ref.Name + " on node " + w.Node + ", because it cannot be patched: " + err.Error())
+		a.cfg.API.RecordEvent(ctx, a.plan.DaemonSetRef, daemonset.Event{Type: corev1.EventTypeWarning, Reason: "FailedPatch", Note: note})
+		return a.deletePod(ctx, daemonset.PodDelete{Node: w.Node, Pod: w.Ref})
+	default:
+		w.Outcome, w.Err = Failed, err
+	}
+	return w
+}
