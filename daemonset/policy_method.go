@@ -63,7 +63,7 @@ func (a *attempt) planOutdated(plan *Plan, n *node, u *rollout.NodeUpdate) bool 
 		a.planRequest(plan, n, u)
 		return false
 	case m.InPlace:
-		patch := method.ImagePatch(pod, a.originOf(pod).template, a.template, planTime(a.now))
+		patch := method.ImagePatch(pod, a.originOf(pod).template, a.template, method.BeforePatch(pod, a.pullOf(pod), &a.template.Spec, planTime(a.now)))
 		plan.Updates = append(plan.Updates, PodUpdate{Node: n.name, Pod: refTo(&pod.ObjectMeta), Reason: Reason(u.Reason), Patch: patch})
 		n.setReason(Patched)
 		return true

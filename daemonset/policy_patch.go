@@ -49,6 +49,8 @@ func (a *attempt) whyReplace(n *node, pod *rollout.Pod) Reason {
 		return NeedsNewPod
 	case !method.RunsAsDeclared(pod.Object, &o.template.Spec):
 		return PodDiffers
+	case method.KeepsOldSidecar(n.obj, &o.template.Spec, &a.template.Spec):
+		return InitImageChanged
 	}
 	return ""
 }

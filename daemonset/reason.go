@@ -74,11 +74,13 @@ const (
 // The reasons to replace a pod although the policy has inPlace. PodNotReady and Misscheduled are such reasons too.
 const (
 	NotOnlyImages     Reason = "NotOnlyImages"     // the templates differ in more than images and labels, or in no image
-	InitImageChanged  Reason = "InitImageChanged"  // a finished init container would not run again
+	InitImageChanged  Reason = "InitImageChanged"  // a finished init container would not run again, or the kubelet is too old to restart a sidecar
 	ReadsChangedLabel Reason = "ReadsChangedLabel" // an environment variable comes from a label that changes
 	RevisionUnknown   Reason = "RevisionUnknown"   // the revision of the pod is missing, or a template has unknown fields
 	NeedsNewPod       Reason = "NeedsNewPod"       // the pod has readiness gates or a container that does not restart, or Options.CustomizePod is set
 	PodDiffers        Reason = "PodDiffers"        // the pod has other images than its revision, or reports no container IDs
+	ProbeNotRepeated  Reason = "ProbeNotRepeated"  // a new container could be ready because of probes that ran before the patch
+	HasPreStopHook    Reason = "HasPreStopHook"    // the pod would stay in its Services during the preStop hook of a changed container
 )
 
 // The reasons to create and delete no pods at all.

@@ -26,13 +26,18 @@ type PatchedContainer struct {
 	Name     string `json:"name"`
 	ID       string `json:"id,omitempty"` // empty if the image stays
 	Restarts int32  `json:"restarts,omitempty"`
+	// ImageID is that of the old image. It is empty unless the new image is known to have another one.
+	ImageID string `json:"imageID,omitempty"`
+}
+
+// isReplacedBy reports whether c is a new container. If the old one crashed just before the patch, a new ID can still have the old image.
+func (old PatchedContainer) isReplacedBy(c *corev1.ContainerStatus) bool {
+	return c.ContainerID != old.ID && (old.ImageID == "" || c.ImageID != old.ImageID)
 }
 
 // PatchOf returns the patch of a pod. It is nil if there is none, or if the annotation is unreadable.
 func PatchOf(pod *corev1.Pod) *Patch {
-	if pod.Generation == 1 { // the spec has never changed, so most pods need no lookup
-		return nil
-	}
+	// The generation cannot replace this lookup, because the first patch of a pod from before Kubernetes v1.33 raises it only to 1.
 	text, ok := pod.Annotations[PatchAnnotation]
 	if !ok || len(text) > maxPatchBytes {
 		return nil
@@ -53,7 +58,7 @@ func (p *Patch) Started(pod *corev1.Pod) (time.Time, bool) {
 			continue
 		}
 		i := slices.IndexFunc(statuses, func(c corev1.ContainerStatus) bool { return c.Name == old.Name })
-		if i < 0 || statuses[i].ContainerID == old.ID || statuses[i].State.Running == nil || !statuses[i].Ready {
+		if i < 0 || !old.isReplacedBy(&statuses[i]) || statuses[i].State.Running == nil || !statuses[i].Ready {
 			return p.Time, false
 		}
 		at = later(at, statuses[i].State.Running.StartedAt.Time)

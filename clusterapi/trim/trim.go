@@ -27,7 +27,7 @@ func Object(obj any) (any, error) {
 	case *corev1.Node:
 		trimmed := &corev1.Node{TypeMeta: o.TypeMeta, ObjectMeta: minimalMeta(&o.ObjectMeta)}
 		trimmed.CreationTimestamp, trimmed.Labels, trimmed.Spec.Taints = o.CreationTimestamp, o.Labels, o.Spec.Taints
-		trimmed.Status.Conditions = nodeConditions(o)
+		trimmed.Status.Conditions, trimmed.Status.NodeInfo.KubeletVersion = nodeConditions(o), o.Status.NodeInfo.KubeletVersion
 		return trimmed, nil
 	case *appsv1.DaemonSet:
 		trimmed := *o

@@ -189,6 +189,12 @@ func methodCases() []methodCase {
 		replaced("a readiness gate", "NeedsNewPod", func(t *corev1.PodTemplateSpec, _ string) {
 			t.Spec.ReadinessGates = []corev1.PodReadinessGate{{ConditionType: "up"}}
 		}),
+		replaced("a startup probe", "ProbeNotRepeated", func(t *corev1.PodTemplateSpec, _ string) {
+			t.Spec.Containers[0].StartupProbe = &corev1.Probe{}
+		}),
+		replaced("a hook", "HasPreStopHook", func(t *corev1.PodTemplateSpec, _ string) {
+			t.Spec.Containers[0].Lifecycle = &corev1.Lifecycle{PreStop: &corev1.LifecycleHandler{}}
+		}),
 		replaced("a variable", "ReadsChangedLabel", func(t *corev1.PodTemplateSpec, _ string) {
 			field := &corev1.ObjectFieldSelector{FieldPath: "metadata.labels['controller-revision-hash']"}
 			t.Spec.Containers[0].Env = []corev1.EnvVar{{Name: "HASH", ValueFrom: &corev1.EnvVarSource{FieldRef: field}}}

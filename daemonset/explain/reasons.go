@@ -283,7 +283,7 @@ func replaceSentences(reason daemonset.Reason) (means, next string) {
 	case daemonset.NotOnlyImages:
 		return "The templates differ in more than images and labels, or in no image.", replaced
 	case daemonset.InitImageChanged:
-		return "The image of an init container changes, and a patch would not run it again.", replaced
+		return "The image of an init container changes, and a patch would not run it again. Sidecars need a kubelet of v1.32 or later.", replaced
 	case daemonset.ReadsChangedLabel:
 		return "An environment variable comes from a label that changes.", replaced
 	case daemonset.RevisionUnknown:
@@ -292,6 +292,10 @@ func replaceSentences(reason daemonset.Reason) (means, next string) {
 		return "The pod has readiness gates or a container that does not restart, or the controller customizes pods.", replaced
 	case daemonset.PodDiffers:
 		return "The pod has other images than its revision, or reports no container IDs.", replaced
+	case daemonset.ProbeNotRepeated:
+		return "After a patch, old results could count for a startup probe, a successThreshold or the probe of an unchanged container.", replaced
+	case daemonset.HasPreStopHook:
+		return "A changed container has a preStop hook, and a patched pod would stay in its Services while the hook runs.", replaced
 	}
 	return "", ""
 }

@@ -112,6 +112,7 @@ func restartPatched(statuses []corev1.ContainerStatus, patch *rollout.Patch, sta
 		for i := range statuses {
 			if c := &statuses[i]; c.Name == old.Name && old.ID != "" {
 				c.ContainerID, c.RestartCount, c.Ready, c.State = old.ID+"1", old.Restarts+1, true, state
+				c.ImageID = old.ImageID + "1"
 			}
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
+	"k8s.io/apimachinery/pkg/util/version"
 
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 	"github.com/daemonplan/daemonplan/rollout"
@@ -20,9 +21,12 @@ const (
 	InitImageChanged  = "InitImageChanged"
 	NeedsNewPod       = "NeedsNewPod"
 	ReadsChangedLabel = "ReadsChangedLabel"
+	ProbeNotRepeated  = "ProbeNotRepeated"
+	HasPreStopHook    = "HasPreStopHook"
 )
 
 // WhyNoPatch returns an empty reason if two templates differ in the images of containers that restart, and otherwise only in labels.
+// The status of the pod must also be able to show that the new containers work.
 func WhyNoPatch(from, to *corev1.PodTemplateSpec) string {
 	patched := from.DeepCopy()
 	patched.Labels = to.Labels
@@ -39,8 +43,43 @@ func WhyNoPatch(from, to *corev1.PodTemplateSpec) string {
 		return NeedsNewPod
 	case readsChangedLabel(from, to):
 		return ReadsChangedLabel
+	case skipsProbe(slices.Concat(init, main), &to.Spec):
+		return ProbeNotRepeated
+	case slices.ContainsFunc(slices.Concat(init, main), hasPreStop):
+		return HasPreStopHook
 	}
 	return ""
+}
+
+// skipsProbe reports whether a changed container could be ready without a probe that it must pass in a new pod.
+func skipsProbe(changed []corev1.Container, spec *corev1.PodSpec) bool {
+	probedByOther := slices.ContainsFunc(slices.Concat(spec.InitContainers, spec.Containers), func(c corev1.Container) bool {
+		stays := !slices.ContainsFunc(changed, func(other corev1.Container) bool { return other.Name == c.Name })
+		return stays && (c.ReadinessProbe != nil || c.StartupProbe != nil)
+	})
+	return slices.ContainsFunc(changed, func(c corev1.Container) bool {
+		switch {
+		case c.StartupProbe != nil: // since v1.35, the kubelet copies "started" from the old container
+			return true
+		case c.ReadinessProbe != nil: // the kubelet also counts the successes of the old container
+			return c.ReadinessProbe.SuccessThreshold > 1
+		}
+		return probedByOther // that probe may check this container, and keeps its result
+	})
+}
+
+// hasPreStop reports whether a container prepares for its end. Such a hook expects that the pod has left its Services.
+func hasPreStop(c corev1.Container) bool {
+	return c.Lifecycle != nil && c.Lifecycle.PreStop != nil
+}
+
+// KeepsOldSidecar reports whether the kubelet may ignore the new image of a sidecar, as it does before v1.32.
+func KeepsOldSidecar(node *corev1.Node, from, to *corev1.PodSpec) bool {
+	if slices.EqualFunc(from.InitContainers, to.InitContainers, func(a, b corev1.Container) bool { return a.Image == b.Image }) {
+		return false
+	}
+	kubelet, err := version.ParseGeneric(node.Status.NodeInfo.KubeletVersion)
+	return err != nil || kubelet.LessThan(version.MajorMinor(1, 32))
 }
 
 // HasMarks reports whether package dump has replaced unknown fields. The program in the cluster sees the fields themselves.
@@ -83,26 +122,18 @@ func RunsAsDeclared(pod *corev1.Pod, declared *corev1.PodSpec) bool {
 }
 
 // ImagePatch returns the patch that gives a pod the current revision. It also ends the request and the verdicts of the old one.
-func ImagePatch(pod *corev1.Pod, origin, to *corev1.PodTemplateSpec, now time.Time) json.RawMessage {
-	from, spec, changed := origin.DeepCopy(), fields{}, map[string]bool{}
+func ImagePatch(pod *corev1.Pod, origin, to *corev1.PodTemplateSpec, record rollout.Patch) json.RawMessage {
+	from, spec := origin.DeepCopy(), fields{}
 	addImages := func(field string, old, current []corev1.Container) {
 		var list []fields
 		for _, container := range setImages(old, current) {
 			list = append(list, fields{"name": container.Name, "image": container.Image})
-			spec[field], changed[container.Name] = list, true
+			spec[field] = list
 		}
 	}
 	addImages("initContainers", from.Spec.InitContainers, to.Spec.InitContainers)
 	addImages("containers", from.Spec.Containers, to.Spec.Containers)
 
-	record := rollout.Patch{Time: now.Truncate(time.Second)}
-	for _, status := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
-		before := rollout.PatchedContainer{Name: status.Name, Restarts: status.RestartCount}
-		if changed[status.Name] {
-			before.ID = status.ContainerID
-		}
-		record.Containers = append(record.Containers, before)
-	}
 	text, _ := json.Marshal(record) // callers pass only times that JSON can represent
 
 	labels := fields{rollout.RequestLabel: nil, rollout.PassedLabel: nil, rollout.FailedLabel: nil}
@@ -116,4 +147,39 @@ func ImagePatch(pod *corev1.Pod, origin, to *corev1.PodTemplateSpec, now time.Ti
 		labels[key] = to.Labels[key]
 	}
 	return podPatch(pod, labels, fields{rollout.PatchAnnotation: string(text), rollout.RequestTimeAnnotation: nil}, spec)
+}
+
+// BeforePatch records the containers of a pod that is about to get the images of another spec. The pull pod can be nil.
+func BeforePatch(pod, pull *corev1.Pod, to *corev1.PodSpec, now time.Time) rollout.Patch {
+	changed := setImages(slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers), slices.Concat(to.InitContainers, to.Containers))
+	record := rollout.Patch{Time: now.Truncate(time.Second)}
+	for _, status := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
+		before := rollout.PatchedContainer{Name: status.Name, Restarts: status.RestartCount}
+		if i := slices.IndexFunc(changed, func(c corev1.Container) bool { return c.Name == status.Name }); i >= 0 {
+			before.ID = status.ContainerID
+			if pulled := pulledDigest(pull, changed[i].Image); pulled != "" && pulled != digest(status.ImageID) {
+				before.ImageID = status.ImageID
+			}
+		}
+		record.Containers = append(record.Containers, before)
+	}
+	return record
+}
+
+// pulledDigest returns the digest that a pull pod reports for an image; empty if it reports none.
+func pulledDigest(pull *corev1.Pod, image string) string {
+	if pull == nil {
+		return ""
+	}
+	for _, status := range pull.Status.ContainerStatuses {
+		if slices.ContainsFunc(pull.Spec.Containers, func(c corev1.Container) bool { return c.Name == status.Name && c.Image == image }) {
+			return digest(status.ImageID)
+		}
+	}
+	return ""
+}
+
+// digest removes the repository from an image ID, because one image can be in several.
+func digest(imageID string) string {
+	return imageID[strings.LastIndex(imageID, "@")+1:]
 }
