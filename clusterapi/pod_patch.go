@@ -3,9 +3,12 @@ package clusterapi
 import (
 	"context"
 	"errors"
+	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset"
 )
@@ -30,7 +33,7 @@ func (a *applier) sendPatch(ctx context.Context, m methodWrite) Write {
 		a.expectUpdate(daemonset.PodKind, stored)
 	case apierrors.IsConflict(err), apierrors.IsNotFound(err):
 		w.Outcome = Skipped
-	case w.Verb == UpdatePod && (apierrors.IsInvalid(err) || errors.Is(err, errNoUpdater)):
+	case w.Verb == UpdatePod && (isImmutable(err) || errors.Is(err, errNoUpdater)):
 		// Package status knows by the first two words that this is no stall.
 		note := truncate("Replacing pod " + w.Ref.Name + " on node " + w.Node + ", because it cannot be patched: " + err.Error())
 		a.cfg.API.RecordEvent(ctx, a.plan.DaemonSetRef, daemonset.Event{Type: corev1.EventTypeWarning, Reason: "FailedPatch", Note: note})
@@ -39,4 +42,20 @@ func (a *applier) sendPatch(ctx context.Context, m methodWrite) Write {
 		w.Outcome, w.Err = Failed, err
 	}
 	return w
+}
+
+// isImmutable reports whether the API server refused a patch only because an existing pod cannot change in that way. Admission
+// policies, webhooks and invalid values give the same status code, but would refuse the replacement too.
+func isImmutable(err error) bool {
+	var refusal apierrors.APIStatus
+	if !apierrors.IsInvalid(err) || !errors.As(err, &refusal) {
+		return false
+	}
+	status := refusal.Status()
+	if status.Details == nil || len(status.Details.Causes) == 0 || strings.HasPrefix(status.Message, "admission webhook ") {
+		return false
+	}
+	return !slices.ContainsFunc(status.Details.Causes, func(c metav1.StatusCause) bool {
+		return c.Type != metav1.CauseTypeForbidden || !slices.Contains([]string{"spec", "spec.containers", "spec.initContainers", "spec.tolerations"}, c.Field)
+	})
 }

@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/strategicpatch"
+	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"github.com/daemonplan/daemonplan/daemonset"
 )
@@ -119,7 +120,7 @@ func (a methodAPI) UpdatePod(_ context.Context, ref daemonset.Ref, patch []byte)
 		return nil, err
 	}
 	if a.saw("an invalid patch", a.chance(5)) {
-		return nil, apierrors.NewInvalid(schema.GroupKind{Kind: "Pod"}, ref.Name, nil)
+		return nil, apierrors.NewInvalid(schema.GroupKind{Kind: "Pod"}, ref.Name, field.ErrorList{field.Forbidden(field.NewPath("spec"), "immutable")})
 	}
 	a.w.checkPatch(p, o)
 	o.Generation++
