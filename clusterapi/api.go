@@ -65,6 +65,7 @@ type Reader interface {
 	// Pods need their metadata, node name, node affinity, phase and Ready condition. Options.Scheduling and
 	// Options.Surge also read OtherPods, the complete specs of pods, and the allocatable resources and all conditions
 	// of nodes. Options.CustomizePod can read all fields of nodes, and Options.Policy all fields of nodes and pods.
+	// An update in place patches sidecars only on nodes that have their kubelet version.
 	//
 	// With Options.Scheduling or Options.Surge, OtherPods must contain the pods of other owners in all namespaces.
 	// This includes pinned and terminating pods. A bound pod that is in Pods need not be repeated.
