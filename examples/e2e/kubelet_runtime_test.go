@@ -148,9 +148,9 @@ func (r *simulatedRuntime) StopContainer(_ context.Context, id string, _ int64) 
 }
 
 // ExecSync answers probes.
-func (r *simulatedRuntime) ExecSync(_ context.Context, id string, _ []string, _ time.Duration) (stdout, stderr []byte, err error) { //nolint:revive // an interface of Kubernetes
+func (r *simulatedRuntime) ExecSync(_ context.Context, id string, command []string, _ time.Duration) (stdout, stderr []byte, err error) { //nolint:revive // an interface of Kubernetes
 	err = r.with(id, func(c *critesting.FakeContainer) error {
-		if c.State == cri.ContainerState_CONTAINER_RUNNING && !tagHas(c.Image.Image, "unready") {
+		if c.State == cri.ContainerState_CONTAINER_RUNNING && (!tagHas(c.Image.Image, "unready") || slices.Equal(command, []string{"true"})) {
 			return nil
 		}
 		stdout = []byte("the agent does not answer")
