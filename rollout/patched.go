@@ -26,8 +26,7 @@ type PatchedContainer struct {
 	Name     string `json:"name"`
 	ID       string `json:"id,omitempty"` // empty if the image stays
 	Restarts int32  `json:"restarts,omitempty"`
-	// ImageID is that of the old image. It is empty unless the new image is known to have another one.
-	ImageID string `json:"imageID,omitempty"`
+	ImageID  string `json:"imageID,omitempty"` // empty unless the new image is known to have another ID
 }
 
 // isReplacedBy reports whether c is a new container. If the old one crashed just before the patch, a new ID can still have the old image.
@@ -37,8 +36,7 @@ func (old PatchedContainer) isReplacedBy(c *corev1.ContainerStatus) bool {
 
 // PatchOf returns the patch of a pod. It is nil if there is none, or if the annotation is unreadable.
 func PatchOf(pod *corev1.Pod) *Patch {
-	// The generation cannot replace this lookup, because the first patch of a pod from before Kubernetes v1.33 raises it only to 1.
-	text, ok := pod.Annotations[PatchAnnotation]
+	text, ok := pod.Annotations[PatchAnnotation] // also with generation 1, which a pod from before Kubernetes v1.33 has after its first patch
 	if !ok || len(text) > maxPatchBytes {
 		return nil
 	}

@@ -25,8 +25,7 @@ const (
 	HasPreStopHook    = "HasPreStopHook"
 )
 
-// WhyNoPatch returns an empty reason if two templates differ in the images of containers that restart, and otherwise only in labels.
-// The status of the pod must also be able to show that the new containers work.
+// WhyNoPatch returns an empty reason if two templates differ only in images and labels, and a status can show that the new containers work.
 func WhyNoPatch(from, to *corev1.PodTemplateSpec) string {
 	patched := from.DeepCopy()
 	patched.Labels = to.Labels
@@ -45,8 +44,8 @@ func WhyNoPatch(from, to *corev1.PodTemplateSpec) string {
 		return ReadsChangedLabel
 	case skipsProbe(slices.Concat(init, main), &to.Spec):
 		return ProbeNotRepeated
-	case slices.ContainsFunc(slices.Concat(init, main), hasPreStop):
-		return HasPreStopHook
+	case slices.ContainsFunc(slices.Concat(init, main), func(c corev1.Container) bool { return c.Lifecycle != nil && c.Lifecycle.PreStop != nil }):
+		return HasPreStopHook // such a hook expects that the pod has left its Services
 	}
 	return ""
 }
@@ -66,11 +65,6 @@ func skipsProbe(changed []corev1.Container, spec *corev1.PodSpec) bool {
 		}
 		return probedByOther // that probe may check this container, and keeps its result
 	})
-}
-
-// hasPreStop reports whether a container prepares for its end. Such a hook expects that the pod has left its Services.
-func hasPreStop(c corev1.Container) bool {
-	return c.Lifecycle != nil && c.Lifecycle.PreStop != nil
 }
 
 // KeepsOldSidecar reports whether the kubelet may ignore the new image of a sidecar, as it does before v1.32.

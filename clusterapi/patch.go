@@ -3,12 +3,14 @@ package clusterapi
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/daemonplan/daemonplan/daemonset"
 )
@@ -47,15 +49,28 @@ func (a *applier) sendPatch(ctx context.Context, m methodWrite) Write {
 // isImmutable reports whether the API server refused a patch only because an existing pod cannot change in that way. Admission
 // policies, webhooks and invalid values give the same status code, but would refuse the replacement too.
 func isImmutable(err error) bool {
-	var refusal apierrors.APIStatus
-	if !apierrors.IsInvalid(err) || !errors.As(err, &refusal) {
-		return false
+	causes, parts := invalidCauses(err), []string{"spec", "spec.containers", "spec.initContainers", "spec.tolerations"}
+	isOther := func(c metav1.StatusCause) bool {
+		return c.Type != metav1.CauseTypeForbidden || !slices.Contains(parts, c.Field)
 	}
-	status := refusal.Status()
-	if status.Details == nil || len(status.Details.Causes) == 0 || strings.HasPrefix(status.Message, "admission webhook ") {
-		return false
+	return len(causes) > 0 && !slices.ContainsFunc(causes, isOther) && !strings.Contains(err.Error(), "admission webhook ")
+}
+
+// PatchError converts the response to a patch into the error that [Writer] promises. If a patch contains another
+// UID than the stored object, an API server of Kubernetes v1.37.2 returns Invalid, because a UID cannot
+// change. PatchError returns a Conflict error instead, and all other errors unchanged.
+func PatchError(err error, resource schema.GroupResource, ref daemonset.Ref) error {
+	if !slices.ContainsFunc(invalidCauses(err), func(c metav1.StatusCause) bool { return c.Field == "metadata.uid" }) {
+		return err
 	}
-	return !slices.ContainsFunc(status.Details.Causes, func(c metav1.StatusCause) bool {
-		return c.Type != metav1.CauseTypeForbidden || !slices.Contains([]string{"spec", "spec.containers", "spec.initContainers", "spec.tolerations"}, c.Field)
-	})
+	return apierrors.NewConflict(resource, ref.Name, fmt.Errorf("the object does not have the UID %s: %w", ref.UID, err))
+}
+
+// invalidCauses returns the causes of an Invalid error, and nil for other errors.
+func invalidCauses(err error) []metav1.StatusCause {
+	var status apierrors.APIStatus
+	if !apierrors.IsInvalid(err) || !errors.As(err, &status) || status.Status().Details == nil {
+		return nil
+	}
+	return status.Status().Details.Causes
 }
