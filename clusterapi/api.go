@@ -34,7 +34,7 @@ type ClusterAPI interface {
 type PodUpdater interface {
 	// UpdatePod applies a strategic merge patch to the images and metadata of the pod, and returns the pod as stored. It merges
 	// containers by name. The patch contains the UID and the resource version, and the rules of [Writer] apply.
-	// After an Invalid error, the Driver deletes the pod.
+	// The Driver deletes the pod after an Invalid error whose causes forbid a change of the spec.
 	UpdatePod(ctx context.Context, pod daemonset.Ref, strategicPatch []byte) (*corev1.Pod, error)
 }
 
@@ -65,7 +65,7 @@ type Reader interface {
 	// Pods need their metadata, node name, node affinity, phase and Ready condition. Options.Scheduling and
 	// Options.Surge also read OtherPods, the complete specs of pods, and the allocatable resources and all conditions
 	// of nodes. Options.CustomizePod can read all fields of nodes, and Options.Policy all fields of nodes and pods.
-	// An update in place patches sidecars only on nodes that have their kubelet version.
+	// For inPlace, nodes need their kubelet version, because kubelets before v1.32 ignore the patch of a sidecar.
 	//
 	// With Options.Scheduling or Options.Surge, OtherPods must contain the pods of other owners in all namespaces.
 	// This includes pinned and terminating pods. A bound pod that is in Pods need not be repeated.

@@ -66,7 +66,7 @@ func TestSidecarIsPatchedOnlyIfItsKubeletRestartsIt(t *testing.T) {
 		{"v1.32.0", "side", "patch a"},
 		{"v1.32.0-eks-5ca49cb", "side", "patch a"},
 		{"v1.31.14+k3s1", "side", "delete a"},
-		{"", "side", "delete a"},
+		{"", "side", "patch a"}, // only trimmed nodes and those of tests have no version
 		{"v1.29.15", "agent", "patch a"},
 	} {
 		t.Run(tt.kubelet+" "+tt.changed, func(t *testing.T) {

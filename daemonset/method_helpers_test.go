@@ -58,8 +58,7 @@ func newRig(t *testing.T, text string, changes ...func(*podTemplate)) *rig {
 }
 
 func (r *rig) label(node string, labels map[string]string) {
-	status := corev1.NodeStatus{NodeInfo: corev1.NodeSystemInfo{KubeletVersion: "v1.37.2"}}
-	r.planner.PutNode(&corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: node, Labels: labels}, Status: status})
+	r.planner.PutNode(&corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: node, Labels: labels}})
 }
 
 func (r *rig) edit(change func(*appsv1.DaemonSet)) {

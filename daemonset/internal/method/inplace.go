@@ -67,13 +67,13 @@ func skipsProbe(changed []corev1.Container, spec *corev1.PodSpec) bool {
 	})
 }
 
-// KeepsOldSidecar reports whether the kubelet may ignore the new image of a sidecar, as it does before v1.32.
+// KeepsOldSidecar reports whether the kubelet is known to ignore the new image of a sidecar, as it does before v1.32.
 func KeepsOldSidecar(node *corev1.Node, from, to *corev1.PodSpec) bool {
 	if slices.EqualFunc(from.InitContainers, to.InitContainers, func(a, b corev1.Container) bool { return a.Image == b.Image }) {
 		return false
 	}
 	kubelet, err := version.ParseGeneric(node.Status.NodeInfo.KubeletVersion)
-	return err != nil || kubelet.LessThan(version.MajorMinor(1, 32))
+	return err == nil && kubelet.LessThan(version.MajorMinor(1, 32))
 }
 
 // HasMarks reports whether package dump has replaced unknown fields. The program in the cluster sees the fields themselves.
