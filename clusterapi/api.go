@@ -38,12 +38,12 @@ type PodUpdater interface {
 	UpdatePod(ctx context.Context, pod daemonset.Ref, strategicPatch []byte) (*corev1.Pod, error)
 }
 
-// PullObserver is an optional part of a [ClusterAPI], for policies with prePull or inPlace. With it, the outdated pod becomes the
+// PullPodLister is an optional part of a [ClusterAPI], for policies with prePull or inPlace. With it, the outdated pod becomes the
 // controller of its pull pod. Without it, pull pods have no controller, and kubectl drain needs --force while one is unfinished.
 // A type that wraps a ClusterAPI should pass this method on.
-type PullObserver interface {
-	// ObservesPulls reports whether Observe returns the pods with [daemonset.PullLabel], even if they have a controller.
-	ObservesPulls() bool
+type PullPodLister interface {
+	// ListsPullPods reports whether Observe returns the pods with [daemonset.PullLabel], even if they have a controller.
+	ListsPullPods() bool
 }
 
 // Reader reads the objects that a plan needs.
@@ -66,6 +66,7 @@ type Reader interface {
 	// Options.Surge also read OtherPods, the complete specs of pods, and the allocatable resources and all conditions
 	// of nodes. Options.CustomizePod can read all fields of nodes, and Options.Policy all fields of nodes and pods.
 	// For inPlace, nodes need their kubelet version, because kubelets before v1.32 ignore the patch of a sidecar.
+	// Without the version, sidecars are patched.
 	//
 	// With Options.Scheduling or Options.Surge, OtherPods must contain the pods of other owners in all namespaces.
 	// This includes pinned and terminating pods. A bound pod that is in Pods need not be repeated.
@@ -74,7 +75,7 @@ type Reader interface {
 	// Ready condition with its transition time. Policies read the deletion grace period of pods, and the restart counts and
 	// waiting states of all containers.
 	//
-	// Pull pods count as orphans, unless the adapter is a [PullObserver]. For prePull and inPlace, pods need their readiness
+	// Pull pods count as orphans, unless the adapter is a [PullPodLister]. For prePull and inPlace, pods need their readiness
 	// gates, and the name, image, container ID, image ID, readiness and state of each container.
 	//
 	// StoredTemplate should be set, and must then belong to the UID and generation of the returned DaemonSet. Without it, new

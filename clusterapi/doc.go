@@ -2,7 +2,7 @@
 //
 // [ClusterAPI] has three reads and ten writes, and makes no decisions. The packages clusterapi/clientgo and
 // clusterapi/controllerruntime implement it for real clusters, and clusterapi/fake for a simulated one. The
-// package clusterapi/contract tests other implementations. Pre-pull and updates in place also use the optional [PullObserver] and [PodUpdater].
+// package clusterapi/contract tests other implementations. Pre-pull and updates in place also use the optional [PullPodLister] and [PodUpdater].
 //
 // A controller has three parts. An [EventMapper] finds the DaemonSets that an informer event affects. A [Runner]
 // is their work queue. A [Driver] syncs each of them in three steps: it observes the cluster, computes a plan

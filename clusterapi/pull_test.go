@@ -21,7 +21,7 @@ import (
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
 
-// admission refuses some pull pods. Like every wrapper that is older than PullObserver, it hides that method.
+// admission refuses some pull pods. Like every wrapper that is older than PullPodLister, it hides that method.
 type admission struct {
 	clusterapi.ClusterAPI
 	refuses func(*corev1.Pod) bool
@@ -38,7 +38,7 @@ func withAdmission(refuses func(*corev1.Pod) bool) func(*clusterapi.Config) {
 	return func(cfg *clusterapi.Config) { cfg.API = admission{cfg.API, refuses} }
 }
 
-func TestOnlyAPullObserverGetsPullPodsWithAController(t *testing.T) {
+func TestOnlyAPullPodListerGetsPullPodsWithAController(t *testing.T) {
 	for observes, configure := range map[bool]func(*clusterapi.Config){
 		true: func(*clusterapi.Config) {}, false: withAdmission(func(*corev1.Pod) bool { return false }),
 	} {

@@ -11,6 +11,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/internal/pulls"
 )
 
 // setbackTimeout is how long the Driver remembers a setback that no plan repeats. Expectations last as long.
@@ -110,7 +111,7 @@ func (s *state) reportRefusal(plan *daemonset.Plan) {
 		// Package status reads the words "refuses to" and the verb.
 		stalled.Stalled, stalled.Message = true, "The old pod stays, because the API server refuses to "+refusal
 		if m.pull != nil {
-			stalled.Message += ". To update without a pull, remove prePull and inPlace from the rollout policy."
+			stalled.Message += ". " + pulls.Remedy
 		}
 		plan.Rollout = &stalled
 		return

@@ -15,9 +15,9 @@ import (
 )
 
 const (
-	pullRetry    = time.Minute      // from the creation of a rejected pull pod to its deletion
-	pullRefused  = 10 * time.Second // on the way back, a pull pod that is still missing then counts as refused
-	pulledSuffix = "-p"             // of a token; it remembers the pull, because a drain deletes the pull pod
+	pullRetry         = time.Minute      // at this age, a rejected pull pod is deleted, and a running one is delayed
+	pullCreateTimeout = 10 * time.Second // on the way back, a pull pod that is still missing then counts as refused
+	pulledSuffix      = "-p"             // of a token; it remembers the pull, because a drain deletes the pull pod
 )
 
 func (a *attempt) prePulls() bool {
@@ -42,9 +42,9 @@ func (a *attempt) specFor(n *node) *corev1.PodSpec {
 	return &cmp.Or(a.ds.customize(a.options, n.obj, a.template), a.template).Spec
 }
 
-// pullOn returns the pull pod for the outdated pod of a node, which can be nil.
+// pullOn returns the pull pod for an outdated pod of a node. The node and the result can be nil.
 func (a *attempt) pullOn(n *node) (pull *corev1.Pod) {
-	for i := 0; n != nil && i < len(n.pods); i++ {
+	for i := 0; n != nil && pull == nil && i < len(n.pods); i++ {
 		if n.pods[i].outdated() {
 			pull = a.pullOf(n.pods[i].obj)
 		}
@@ -52,8 +52,9 @@ func (a *attempt) pullOn(n *node) (pull *corev1.Pod) {
 	return pull
 }
 
-// waitsForPull reports whether an outdated pod stays until its node has the new images. A repair and an undo wait only for a pull
-// with an error, because the new pod would have the same one.
+// waitsForPull reports whether an outdated pod stays until its node has the new images. Every pod waits while the pull has an error,
+// because its replacement would have the same one. Otherwise a pod that is not ready never waits. The way back stops waiting if the
+// pull pod is rejected, refused or overdue.
 func (a *attempt) waitsForPull(n *node, pod *rollout.Pod) bool {
 	pull := a.pullOf(pod.Object)
 	switch state := rollout.PullStateOf(pull); {
@@ -82,9 +83,9 @@ func (a *attempt) deadline() time.Duration {
 // hasRefusedPull reports whether a pull pod of the way back has not appeared. The other nodes then need none.
 func (a *attempt) hasRefusedPull() bool {
 	r := &a.state.Record
-	return r.PullRefused || a.state.IsWayBack() && slices.ContainsFunc(listedNodes(r.Pulls), func(name string) bool {
+	return r.SkipPulls || a.state.IsWayBack() && slices.ContainsFunc(listedNodes(r.PullWaits), func(name string) bool {
 		n := a.index[name]
-		return n != nil && n.hasOutdatedPod() && a.pullOn(n) == nil && !a.now.Before(r.Pulls[name].Since.Add(pullRefused))
+		return n != nil && n.hasOutdatedPod() && a.pullOn(n) == nil && !a.now.Before(r.PullWaits[name].Since.Add(pullCreateTimeout))
 	})
 }
 
@@ -120,6 +121,8 @@ func (a *attempt) keepsPull(plan *Plan, pull *corev1.Pod) bool {
 		return false
 	case state == rollout.PullRunning && a.state.IsWayBack() && end.After(a.now):
 		plan.NextChange = earlier(plan.NextChange, planTime(end))
+	case state == rollout.PullRunning && a.notesDelays() && retry.After(a.now):
+		plan.NextChange = earlier(plan.NextChange, planTime(retry))
 	}
 	return true
 }

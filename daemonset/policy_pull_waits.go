@@ -9,36 +9,34 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset/internal/advice"
-	"github.com/daemonplan/daemonplan/daemonset/internal/method"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
+	"github.com/daemonplan/daemonplan/internal/pulls"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
-// maxPullWaits limits rollout.Record.Pulls, as its documentation says.
-const maxPullWaits = 100
-
-// notePulls sets Record.Pulls and Record.PullRefused. Almost all pull pods start at once. To save writes, it only samples the planned ones.
+// notePulls sets Record.PullWaits and Record.SkipPulls. Almost all pull pods start at once. To save writes, it adds only one
+// planned pull pod in each interval.
 func (a *attempt) notePulls(plan *Plan, r *rollout.Record) {
-	before, interval := r.Pulls, a.deadline()
-	pulls := a.prePulls() && a.outdated > 0
-	if r.Pulls, r.PullRefused = nil, pulls && a.hasRefusedPull(); !pulls || r.PullRefused {
+	before, interval := r.PullWaits, a.deadline()
+	needed := a.prePulls() && a.outdated > 0
+	if r.PullWaits, r.SkipPulls = nil, needed && a.hasRefusedPull(); !needed || r.SkipPulls {
 		return
 	}
-	r.Pulls = map[string]rollout.PullWait{}
+	r.PullWaits = map[string]rollout.PullWait{}
 	for _, name := range listedNodes(before) {
 		if a.stillLacksPull(plan, name) {
-			r.Pulls[name] = before[name]
+			r.PullWaits[name] = before[name]
 		}
 	}
 	if a.state.IsWayBack() {
 		interval = pullRetry
 	} else {
-		a.noteRejectedPulls(r.Pulls)
+		a.notePullPods(before, r.PullWaits)
 	}
 	for _, pull := range plan.Pulls {
-		if _, listed := r.Pulls[pull.Node]; !listed && len(r.Pulls) < maxPullWaits && !a.now.Before(r.LastAwaited.Add(interval)) {
+		if _, listed := r.PullWaits[pull.Node]; !listed && len(r.PullWaits) < pulls.MaxWaits && !a.now.Before(r.LastAwaited.Add(interval)) {
 			r.LastAwaited = planTime(a.now).Truncate(time.Second)
-			r.Pulls[pull.Node] = rollout.PullWait{Since: r.LastAwaited}
+			r.PullWaits[pull.Node] = rollout.PullWait{Since: r.LastAwaited}
 		}
 	}
 }
@@ -66,19 +64,40 @@ func (a *attempt) stillLacksPull(plan *Plan, name string) bool {
 	return slices.Contains([]rollout.Reason{"", rollout.BudgetExhausted, rollout.TooManyUnavailable, rollout.GroupLimitReached}, reason)
 }
 
-func (a *attempt) noteRejectedPulls(waits map[string]rollout.PullWait) {
+// notePullPods adds the pull pods that are rejected or delayed. The nodes of the last record keep their place.
+func (a *attempt) notePullPods(before, waits map[string]rollout.PullWait) {
+	room := pulls.MaxWaits - len(before)
 	for _, pull := range a.currentPulls() {
-		wait, listed := waits[pull.Spec.NodeName]
-		if rollout.PullStateOf(pull) != rollout.PullRejected || !listed && len(waits) >= maxPullWaits {
-			continue
-		}
+		wait, listed := before[pull.Spec.NodeName]
 		if !listed {
 			wait.Since = planTime(pull.CreationTimestamp.Time)
 		}
-		wait.Rejected = rejectionOf(pull)
-		waits[pull.Spec.NodeName] = wait
+		if wait, waiting := a.nextWait(pull, wait); waiting && (listed || room > 0) {
+			waits[pull.Spec.NodeName], room = wait, room-toInt(!listed)
+		}
 	}
 }
+
+// nextWait returns the entry of a pull pod in the record, and whether it needs one. An error about the image that follows a delay
+// gets a whole deadline.
+func (a *attempt) nextWait(pull *corev1.Pod, w rollout.PullWait) (rollout.PullWait, bool) {
+	switch state, err := rollout.PullStateOf(pull), pulls.ErrorOf(pull); {
+	case state == rollout.PullRejected:
+		return rollout.PullWait{Since: w.Since, Rejection: rejectionOf(pull)}, true
+	case state == rollout.PullDone || !a.notesDelays() || len(pull.Status.ContainerStatuses) == 0:
+		return w, false
+	case state == rollout.PullRunning:
+		return rollout.PullWait{Since: w.Since, Delayed: true}, !a.now.Before(pull.CreationTimestamp.Add(pullRetry))
+	case !err.IsAboutImage(), w.Delayed && err.Reason == "ImagePullBackOff" && err.Cause == "":
+		return rollout.PullWait{Since: w.Since, Delayed: true}, true
+	case w.Delayed:
+		return rollout.PullWait{Since: planTime(a.now).Truncate(time.Second)}, true
+	}
+	return w, w.Since.After(pull.CreationTimestamp.Time)
+}
+
+// notesDelays reports whether the start of an error matters, because it can stop the update.
+func (a *attempt) notesDelays() bool { return a.state.Rules.MaxFailed != nil && !a.state.IsWayBack() }
 
 func rejectionOf(pull *corev1.Pod) string {
 	return plain.Clip(cmp.Or(pull.Status.Reason, string(pull.Status.Phase)))
@@ -89,38 +108,39 @@ func (a *attempt) currentPulls() []*corev1.Pod {
 	if len(a.leftovers.pulls) == 0 {
 		return nil
 	}
-	pulls := slices.SortedFunc(maps.Values(a.leftovers.pulls), func(x, y *corev1.Pod) int { return cmp.Compare(x.Spec.NodeName, y.Spec.NodeName) })
-	return slices.DeleteFunc(pulls, func(pull *corev1.Pod) bool { return a.pullOn(a.index[pull.Spec.NodeName]) != pull })
+	all := slices.SortedFunc(maps.Values(a.leftovers.pulls), func(x, y *corev1.Pod) int { return cmp.Compare(x.Spec.NodeName, y.Spec.NodeName) })
+	return slices.DeleteFunc(all, func(pull *corev1.Pod) bool { return a.pullOn(a.index[pull.Spec.NodeName]) != pull })
 }
 
-// pullObstacle returns why one node does not get the new images, and prefers a node on which that has lasted.
-func (a *attempt) pullObstacle(r *rollout.Record, needHelp []rollout.NodeGroup) advice.Pull {
+// pullToReport returns why one node does not get the new images, and prefers a node on which that has lasted.
+func (a *attempt) pullToReport(r *rollout.Record, needHelp []rollout.NodeGroup) advice.Pull {
 	if i := slices.IndexFunc(needHelp, func(g rollout.NodeGroup) bool { return g.Reason == rollout.PullFailed }); i >= 0 {
-		return a.obstacleOn(r, needHelp[i].Nodes[0])
+		return a.describePull(r, needHelp[i].Nodes[0])
 	}
 	for _, pull := range a.currentPulls() {
 		if rollout.PullStateOf(pull) == rollout.PullFailing {
-			return a.obstacleOn(r, pull.Spec.NodeName)
+			return a.describePull(r, pull.Spec.NodeName)
 		}
 	}
-	for _, name := range listedNodes(r.Pulls) {
-		if r.Pulls[name].Rejected != "" {
-			return a.obstacleOn(r, name)
+	for _, name := range listedNodes(r.PullWaits) {
+		if r.PullWaits[name].Rejection != "" {
+			return a.describePull(r, name)
 		}
 	}
 	return advice.Pull{}
 }
 
-func (a *attempt) obstacleOn(r *rollout.Record, node string) advice.Pull {
+func (a *attempt) describePull(r *rollout.Record, node string) advice.Pull {
 	pull := a.pullOn(a.index[node])
 	o := advice.Pull{Node: node, State: rollout.PullStateOf(pull)}
-	switch wait, listed := r.Pulls[node]; {
-	case wait.Rejected != "":
-		o.State, o.Cause = rollout.PullRejected, plain.Clip(wait.Rejected)
+	switch wait, listed := r.PullWaits[node]; {
+	case wait.Rejection != "":
+		o.State, o.Cause = rollout.PullRejected, plain.Clip(wait.Rejection)
 	case o.State == rollout.PullRejected:
 		o.Cause = rejectionOf(pull)
 	case o.State == rollout.PullFailing:
-		o.Image, o.Cause = method.PullError(pull)
+		err := pulls.ErrorOf(pull)
+		o.Image, o.Cause = plain.Clip(cmp.Or(err.Image, "an image")), plain.ClipMiddle(cmp.Or(err.Cause, err.Reason))
 	case o.State == rollout.PullMissing && !listed:
 		return advice.Pull{}
 	}

@@ -75,6 +75,7 @@ func hindrances() map[string]hindrance {
 		"registry outage": failure("unexpected status from HEAD request: 503 Service Unavailable"),
 		"rate limit":      failure("toomanyrequests: You have reached your pull rate limit"),
 		"DNS outage":      failure("dial tcp: lookup registry.example on 10.0.0.2:53: server misbehaving"),
+		"unknown cause":   failure("stream error: stream ID 7; INTERNAL_ERROR"),
 		"full disk":       failure("write /var/lib/containerd/ingest/data: no space left on device"),
 	}
 }
@@ -130,6 +131,36 @@ func TestOnlyALastingImageErrorRollsBack(t *testing.T) {
 	}
 }
 
+func TestImageErrorAfterADelayGetsAWholeDeadline(t *testing.T) {
+	for _, name := range []string{"no sandbox", "registry outage"} {
+		for _, delay := range []time.Duration{290 * time.Second, 20 * time.Minute} {
+			l := newTimeline(t, 4, 1, pullsAndRollsBack)
+			hindrances()[name].start(l)
+			l.release("v2")
+			l.run(delay)
+			l.pullsEndIn(pullError("ErrImagePull", resolving+"401 Unauthorized"))
+			l.run(5 * time.Minute)
+			require.False(t, l.rollback, name)
+			l.run(10 * time.Second)
+			require.True(t, l.rollback, name)
+		}
+	}
+}
+
+// Between two tries, kubelets before v1.32 do not repeat the cause.
+func TestBackOffWithoutCauseContinuesARegistryOutage(t *testing.T) {
+	l := newTimeline(t, 4, 1, pullsAndRollsBack)
+	l.release("v2")
+	for range 3 {
+		hindrances()["registry outage"].start(l)
+		l.run(20 * time.Second)
+		l.pullsEndIn(pullError("ImagePullBackOff", `Back-off pulling image "v2"`))
+		l.run(6 * time.Minute)
+	}
+	require.False(t, l.rollback)
+	l.requirePhase(pullFailed)
+}
+
 func TestBriefPullErrorNeedsNoHelp(t *testing.T) {
 	l := newTimeline(t, 4, 1, pullsAndRollsBack)
 	l.pullsEndIn(pullError("ErrImagePull", ""))
@@ -171,7 +202,7 @@ func TestFinishedPullCountsAfterAStopOfTheController(t *testing.T) {
 			l.editRevision(l.plan.Revision.Hash, func(c *appsv1.ControllerRevision) {
 				r, err := rollout.ParseRecord([]byte(c.Annotations[daemonset.RecordAnnotation]))
 				require.NoError(t, err)
-				r.Pulls, r.Awaited = nil, map[string]time.Time{"n00": l.now}
+				r.PullWaits, r.Awaited = nil, map[string]time.Time{"n00": l.now}
 				text, err := json.Marshal(r)
 				require.NoError(t, err)
 				c.Annotations[daemonset.RecordAnnotation] = string(text)

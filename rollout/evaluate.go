@@ -219,6 +219,7 @@ func (u *NodeUpdate) Recheck() time.Time {
 }
 
 // HasFailedPull reports whether the pull has had an error about the image for a minute, or another problem for a deadline.
+// It is false for a tolerated node.
 func (u *NodeUpdate) HasFailedPull() bool { return u.has(isPullFailed) }
 
 // IsEarly reports whether a step that the node takes replaces a broken pod before its turn; see Record.Early.

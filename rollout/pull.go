@@ -5,6 +5,8 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/daemonplan/daemonplan/internal/pulls"
 )
 
 // PullState is the result of a pull pod. Its containers have the new images, and a command that does not exist.
@@ -42,43 +44,44 @@ func hasImage(c corev1.ContainerStatus) bool {
 	return c.ImageID != "" || c.State.Waiting != nil && c.State.Waiting.Reason == "CreateContainerError"
 }
 
-// PullWait describes a node on which no pull pod runs, although the update needs one. A missing pod has no timestamp, and a
-// rejected one is replaced every minute, so the record must remember this.
+// PullWait describes a node whose pull pod is missing, rejected or delayed. The record must remember this, because a missing pod
+// and an error have no timestamp, and a rejected pod is replaced every minute.
 type PullWait struct {
-	Since    time.Time `json:"since"`
-	Rejected string    `json:"rejected,omitempty"` // the reason of the kubelet; empty if it has rejected no pull pod
+	Since     time.Time `json:"since"`               // after a delay, this is when an error about the image began
+	Rejection string    `json:"rejection,omitempty"` // the reason of the kubelet; empty if it has rejected no pull pod
+	Delayed   bool      `json:"delayed,omitempty"`   // the pull is slow, or its last known error is not about the image
 }
 
 // pullProblem says why a node has not got the new images for some time.
 type pullProblem uint8
 
 const (
-	noPullProblem pullProblem = iota
-	pullBlocked               // for a deadline, by the node, the registry or the API server; this says nothing about the template
-	imageFails                // for a minute, with an error about the image
-	imageIsBad                // the same for a deadline; only this counts against the template
+	noPullProblem    pullProblem = iota
+	pullBlocked                  // the node, the registry or the API server has hindered the pull for a deadline
+	imageErrorStalls             // an error about the image has lasted for a minute
+	imageErrorCounts             // that error has lasted for a deadline; only this is evidence against the template
 )
 
 // readPull returns the problem of the pull. The outdated pod still runs, so waiting for a retry costs nothing.
 func (s *nodeState) readPull() pullProblem {
-	state := PullStateOf(s.Pull)
+	state, wait := PullStateOf(s.Pull), s.attempt.Record.PullWaits[s.Name]
 	switch {
 	case s.outdated == nil || state == PullDone || !s.works():
-	case state != PullFailing || !slices.ContainsFunc(s.Pull.Status.ContainerStatuses, blamesImage):
+	case state != PullFailing || wait.Delayed || !pulls.ErrorOf(s.Pull).IsAboutImage():
 		if since, waits := s.pullWaitsSince(state); waits && s.hasLasted(since, s.deadline()) {
 			return pullBlocked
 		}
-	case s.hasLasted(s.Pull.CreationTimestamp.Time, s.deadline()):
-		return imageIsBad
+	case s.hasLasted(later(s.Pull.CreationTimestamp.Time, wait.Since), s.deadline()):
+		return imageErrorCounts
 	case s.hasLasted(s.Pull.CreationTimestamp.Time, time.Minute):
-		return imageFails
+		return imageErrorStalls
 	}
 	return noPullProblem
 }
 
 // pullWaitsSince returns since when the node has waited for its images. It returns false if that wait has no deadline.
 func (s *nodeState) pullWaitsSince(state PullState) (time.Time, bool) {
-	wait, listed := s.attempt.Record.Pulls[s.Name]
+	wait, listed := s.attempt.Record.PullWaits[s.Name]
 	switch method := s.attempt.Rules.Method; {
 	case state == PullFailing:
 		return s.Pull.CreationTimestamp.Time, true
@@ -97,20 +100,15 @@ func (s *nodeState) hasLasted(since time.Time, d time.Duration) bool {
 	return s.hasCome(later(since, s.readyChanged()).Add(d))
 }
 
-// hasTolerablePull reports whether the update waits for a pull that cannot run. It is false if Record.Pulls is full, because the nodes
-// in it must then stall the update for those that do not fit.
+// hasTolerablePull reports whether Rules.Tolerate can leave out a node with a blocked pull. It is false if Record.PullWaits is full,
+// because the update must stall if it cannot follow more nodes.
 func (s *nodeState) hasTolerablePull() bool {
-	return s.pull == pullBlocked && s.blame.why == PullFailed && len(s.attempt.Record.Pulls) < maxPulls
-}
-
-func blamesImage(c corev1.ContainerStatus) bool {
-	w := c.State.Waiting
-	return !hasImage(c) && isError(w) && w.Reason != "RegistryUnavailable" && w.Reason != "ImageInspectError" && !blamesRegistry(w)
+	return s.pull == pullBlocked && s.blame.why == PullFailed && len(s.attempt.Record.PullWaits) < pulls.MaxWaits
 }
 
 // waitsForNextPull reports whether the node leaves its place in the budget to others, until its rejected pull pod is replaced.
 // The record lists a limited number of such nodes, so that not every node gets a pull pod each minute.
 func (s *nodeState) waitsForNextPull() bool {
-	_, listed := s.attempt.Record.Pulls[s.Name]
+	_, listed := s.attempt.Record.PullWaits[s.Name]
 	return listed && PullStateOf(s.Pull) == PullRejected && s.outdated != nil && s.outdated.Health != NotReady && !s.attempt.IsWayBack()
 }

@@ -50,8 +50,8 @@ func (a *API) PatchPod(ctx context.Context, pod daemonset.Ref, mergePatch []byte
 	return stored, clusterapi.PatchError(err, corev1.Resource("pods"), pod)
 }
 
-// ObservesPulls implements clusterapi.PullObserver.
-func (*API) ObservesPulls() bool { return true }
+// ListsPullPods implements clusterapi.PullPodLister.
+func (*API) ListsPullPods() bool { return true }
 
 // UpdatePod implements clusterapi.PodUpdater.
 func (a *API) UpdatePod(ctx context.Context, pod daemonset.Ref, strategicPatch []byte) (*corev1.Pod, error) {

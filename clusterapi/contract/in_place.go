@@ -53,12 +53,12 @@ func testObservePull(s *suite) {
 	if !s.InPlace {
 		s.Skip(skipInPlace)
 	}
-	s.rule = "Pull pods count as orphans, unless the adapter is a [PullObserver]. For prePull and inPlace, pods need their readiness " +
+	s.rule = "Pull pods count as orphans, unless the adapter is a [PullPodLister]. For prePull and inPlace, pods need their readiness " +
 		"gates, and the name, image, container ID, image ID, readiness and state of each container"
 	ds := s.daemonSet()
 	old, pull := create(s, s.pod("old", ds)), s.pod("pull", nil)
 	pull.OwnerReferences = []metav1.OwnerReference{{APIVersion: "v1", Kind: "Pod", Name: old.Name, UID: old.UID}}
-	if o, ok := s.API.(clusterapi.PullObserver); ok && o.ObservesPulls() {
+	if o, ok := s.API.(clusterapi.PullPodLister); ok && o.ListsPullPods() {
 		controls := true
 		pull.OwnerReferences[0].Controller = &controls
 	}

@@ -105,8 +105,8 @@ func (a *API) PatchPod(ctx context.Context, ref daemonset.Ref, mergePatch []byte
 	})
 }
 
-// ObservesPulls implements clusterapi.PullObserver.
-func (*API) ObservesPulls() bool { return true }
+// ListsPullPods implements clusterapi.PullPodLister.
+func (*API) ListsPullPods() bool { return true }
 
 // UpdatePod implements clusterapi.PodUpdater.
 func (a *API) UpdatePod(ctx context.Context, ref daemonset.Ref, strategicPatch []byte) (*corev1.Pod, error) {

@@ -13,8 +13,8 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset"
 )
 
-// ObservesPulls implements clusterapi.PullObserver.
-func (*Client) ObservesPulls() bool { return true }
+// ListsPullPods implements clusterapi.PullPodLister.
+func (*Client) ListsPullPods() bool { return true }
 
 // UpdatePod implements clusterapi.PodUpdater. It supports only patches of the metadata and of images.
 func (cl *Client) UpdatePod(ctx context.Context, ref daemonset.Ref, strategicPatch []byte) (*corev1.Pod, error) {

@@ -36,7 +36,7 @@ func (s *simulation) cannotRunPull(n *node) bool {
 			return state == rollout.PullRejected || state == rollout.PullRunning && s.hasPassed(p.obj.CreationTimestamp.Time, s.deadline())
 		}
 	}
-	return len(a.Record.Pulls) > 0 || a.Record.PullRefused
+	return len(a.Record.PullWaits) > 0 || a.Record.SkipPulls
 }
 
 // lacksVerdict reports whether the analysis has not passed the pod of a node.

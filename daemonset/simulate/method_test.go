@@ -161,7 +161,7 @@ func TestConclusionHasNoCommandForTheRevision(t *testing.T) {
 	for text, want := range map[string]string{
 		"{steps: [1], approval: manual}":   "are available.\n",
 		"{steps: [1], analysis: external}": "wait for a verdict.\n",
-		"prePull: true":                    "or the registry.\n",
+		"prePull: true":                    "the disk of the node.\n",
 	} {
 		o := methodOptions(text)
 		o.Model.Verdict = 0

@@ -12,10 +12,9 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
+	"github.com/daemonplan/daemonplan/internal/pulls"
 	"github.com/daemonplan/daemonplan/rollout"
 )
-
-const withoutPull = "To update without a pull, remove prePull and inPlace from the rollout policy."
 
 // method contains the pulls, requests and patches of an update, by node.
 type method struct {
@@ -35,7 +34,7 @@ func (e *evaluation) readMethod() {
 	pulled, asked := e.lastMethodWrites()
 	create := cmp.Or(e.refusal(CreateRefused, "FailedPull", string(Pulling), pulled), e.storedRefusal(CreateRefused, "create pull pod"))
 	if create.Cause != "" && create.Reason != "Forbidden" {
-		create.Next += " " + withoutPull
+		create.Next += " " + pulls.Remedy
 	}
 	patch := cmp.Or(e.refusal(PatchRefused, "FailedPatch", "SuccessfulPatch", asked),
 		e.storedRefusal(PatchRefused, "patch pod"), e.storedRefusal(PatchRefused, "change the request"))
@@ -81,17 +80,17 @@ func (e *evaluation) storedRefusal(cause Cause, verb string) (p Problem) {
 }
 
 func (e *evaluation) pullPods() map[string]*corev1.Pod {
-	pulls := map[string]*corev1.Pod{}
+	byNode := map[string]*corev1.Pod{}
 	for _, pod := range e.snapshot.Objects.Pods {
 		if owner, ok := daemonset.PullFor(pod); !ok || owner.UID != e.ds.UID {
 			continue
 		}
-		other := pulls[pod.Spec.NodeName]
+		other := byNode[pod.Spec.NodeName]
 		if other == nil || cmp.Or(pod.CreationTimestamp.Compare(other.CreationTimestamp.Time), cmp.Compare(pod.Name, other.Name)) > 0 {
-			pulls[pod.Spec.NodeName] = pod
+			byNode[pod.Spec.NodeName] = pod
 		}
 	}
-	return pulls
+	return byNode
 }
 
 // gateOf returns the label of the gate on a node, as "key=value". It is empty if there is none.

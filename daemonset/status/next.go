@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
+	"github.com/daemonplan/daemonplan/internal/pulls"
 )
 
 // nextStep says what the user can do. It is empty while a pod starts or stops normally. A command comes last, so that users
@@ -88,7 +89,7 @@ func causeAdvice(cause Cause) string {
 		NodeNotFound:     "Garbage collection deletes the pod. If it stays, check its finalizers.",
 		NotCreated:       "Check that the controller runs, and look for FailedCreate: $events",
 		Pulling:          "The old pod stays. Check the registry and the network of the node. See the events: $pod",
-		PullFailed:       "The old pod stays. Correct why the kubelet rejects the pull pod. " + withoutPull + " See the node: $node",
+		PullFailed:       "The old pod stays. Correct why the kubelet rejects the pull pod. " + pulls.Remedy + " See the node: $node",
 		GateClosed:       "Check the program behind the gate, or raise --deadline. It must prepare the node, and set the label to the token. See the node: $node",
 		GateHeld:         "Check the program behind the gate, or raise --deadline. It must check the pod, and remove the label. See the node: $node",
 	}[cause]

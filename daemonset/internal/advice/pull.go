@@ -3,6 +3,7 @@ package advice
 import (
 	"fmt"
 
+	"github.com/daemonplan/daemonplan/internal/pulls"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -29,12 +30,11 @@ func (p Pull) message() string {
 
 // pullMessage returns the remedy in the phase PullFailed.
 func (s *Situation) pullMessage() string {
-	const withoutPull = "remove prePull and inPlace from the rollout policy."
 	switch {
 	case s.Pull.State == rollout.PullRejected:
-		return "Make room for one more pod there, or end the pressure on the node. To update without a pull, " + withoutPull
+		return "Make room for one more pod there, or end the pressure on the node. " + pulls.Remedy
 	case s.Pull.State != rollout.PullFailing || s.WayBack: // an undo would select the revision that is being undone
-		return "Correct the cause. To update without a pull, " + withoutPull
+		return "Correct the cause. " + pulls.Remedy
 	}
-	return "Correct the image, the pull secrets or the registry. To go back, " + s.undo()
+	return "Correct the image, the pull secrets, the registry or the disk of the node. To go back, " + s.undo()
 }

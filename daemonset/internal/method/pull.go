@@ -1,14 +1,10 @@
 package method
 
 import (
-	"cmp"
 	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
-	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 )
 
 const pullCommand = "/dev/null/daemonplan-pull" // no image can contain it, because the runtime supplies /dev/null
@@ -42,28 +38,6 @@ func PullPod(name string, outdated *corev1.Pod, node string, spec *corev1.PodSpe
 		}
 	}
 	return pod
-}
-
-// PullError returns the first image of a pull pod that has an error, and its cause. Runtimes repeat the name of the image, and end
-// with the cause.
-func PullError(pull *corev1.Pod) (image, cause string) {
-	for _, c := range pull.Status.ContainerStatuses {
-		w := c.State.Waiting
-		if w == nil || c.ImageID != "" || slices.Contains([]string{"", "ContainerCreating", "PodInitializing", "CreateContainerError"}, w.Reason) {
-			continue
-		}
-		image, cause = "its image", w.Message
-		if i := slices.IndexFunc(pull.Spec.Containers, func(s corev1.Container) bool { return s.Name == c.Name }); i >= 0 {
-			image = pull.Spec.Containers[i].Image
-		}
-		for _, name := range []string{image + `": `, image + ": "} {
-			if at := strings.LastIndex(cause, name); at >= 0 {
-				cause = cause[at+len(name):]
-			}
-		}
-		return plain.Clip(image), plain.ClipMiddle(cmp.Or(strings.Join(strings.Fields(cause), " "), w.Reason))
-	}
-	return "", ""
 }
 
 // NeedsImages reports whether the new pod has an image that the outdated one lacks.

@@ -1,0 +1,65 @@
+// Package pulls reads the errors of pull pods, and contains what several packages must know about pre-pull.
+package pulls
+
+import (
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+)
+
+// MaxWaits is the most nodes in rollout.Record.PullWaits.
+const MaxWaits = 100
+
+// Remedy is the advice for an update that waits for a pull.
+const Remedy = "To update without a pull, remove prePull and inPlace from the rollout policy."
+
+// Error is why a container of a pull pod waits. The zero value means that none has an error.
+type Error struct {
+	Image  string
+	Reason string
+	Cause  string // the end of the message; empty if the kubelet gives none, as between two tries before v1.32
+}
+
+// ErrorOf returns the first error of a pull pod, and prefers one that is about the image.
+func ErrorOf(pull *corev1.Pod) (first Error) {
+	for _, c := range pull.Status.ContainerStatuses {
+		w := c.State.Waiting
+		if w == nil || c.ImageID != "" || slices.Contains([]string{"", "ContainerCreating", "PodInitializing", "CreateContainerError"}, w.Reason) {
+			continue
+		}
+		e := Error{Reason: w.Reason}
+		if i := slices.IndexFunc(pull.Spec.Containers, func(s corev1.Container) bool { return s.Name == c.Name }); i >= 0 {
+			e.Image = pull.Spec.Containers[i].Image
+		}
+		if e.Cause = causeIn(w.Message, e.Image); first.Reason == "" || e.IsAboutImage() && !first.IsAboutImage() {
+			first = e
+		}
+	}
+	return first
+}
+
+// causeIn returns what follows the last name of the image, because runtimes repeat the name and end with the cause.
+func causeIn(message, image string) string {
+	if strings.HasPrefix(message, "Back-off pulling image ") && strings.Count(message, " ") == 3 {
+		return ""
+	}
+	for _, name := range []string{image + `": `, image + ": "} {
+		if at := strings.LastIndex(message, name); at >= 0 && image != "" {
+			message = message[at+len(name):]
+		}
+	}
+	return strings.Join(strings.Fields(message), " ")
+}
+
+// IsAboutImage reports whether a working node and registry would give the same error. An unknown cause is not about the image.
+func (e Error) IsAboutImage() bool {
+	if e.Reason != "ErrImagePull" && e.Reason != "ImagePullBackOff" {
+		return slices.Contains([]string{"InvalidImageName", "ErrImageNeverPull", "SignatureValidationFailed", "CreateContainerConfigError"}, e.Reason)
+	}
+	cause := strings.ToLower(e.Cause)
+	return cause == "" || slices.ContainsFunc([]string{
+		"not found", "manifest unknown", "name unknown", "does not exist", "no such image", "no match for platform", "no matching manifest",
+		"no image found", "unauthorized", "authentication required", "access denied", "denied: ", "403 forbidden",
+	}, func(phrase string) bool { return strings.Contains(cause, phrase) })
+}
