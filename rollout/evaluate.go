@@ -56,6 +56,8 @@ const (
 
 	LimitReserved // the budget without the nodes of Terms.UsesBudget, because the node is one of them; it needs no Attempt
 
+	limitLast // the node is sick, and waits while working nodes can get a request
+
 	numLimits
 )
 

@@ -79,7 +79,8 @@ func (s *nodeState) waitsForSteadyPod() bool {
 // unsteadySince returns the time of the node in Record.Unsteady. It returns false once the pod is steady or was replaced.
 func (s *nodeState) unsteadySince() (time.Time, bool) {
 	since, ok := s.attempt.Record.Unsteady[s.digest]
-	return since, ok && s.waitsForSteadyPod() && !UpdatedAt(s.newestPod().Object).After(since)
+	sameSecond := ok && s.updated != nil && UpdatedAt(s.updated.Object).Equal(since) // one plan has noted the outdated pod and replaced it
+	return since, ok && !sameSecond && s.waitsForSteadyPod() && !UpdatedAt(s.newestPod().Object).After(since)
 }
 
 // becameReadyAgain reports whether the node or its updated pod has become ready again. Within the first deadline of a pod, that would

@@ -103,7 +103,14 @@ func (s *nodeState) hasLasted(since time.Time, d time.Duration) bool {
 // hasTolerablePull reports whether Rules.Tolerate can leave out a node with a blocked pull. It is false if Record.PullWaits is full,
 // because the update must stall if it cannot follow more nodes.
 func (s *nodeState) hasTolerablePull() bool {
-	return s.pull == pullBlocked && s.blame.why == PullFailed && len(s.attempt.Record.PullWaits) < pulls.MaxWaits
+	return s.pull == pullBlocked && !s.held && s.blame.why == PullFailed && len(s.attempt.Record.PullWaits) < pulls.MaxWaits
+}
+
+// isExcusedFromPull reports whether a node keeps its pod while the update ends without it. Its step needs no budget, so it would be
+// selected for ever, and would replace a briefly unready pod without the images.
+func (s *nodeState) isExcusedFromPull() bool {
+	brieflyUnready := s.pull == pullBlocked && s.outdated.Health == NotReady && !s.broken
+	return s.isExcused() && s.works() && (PullStateOf(s.Pull) == PullFailing || brieflyUnready)
 }
 
 // waitsForNextPull reports whether the node leaves its place in the budget to others, until its rejected pull pod is replaced.

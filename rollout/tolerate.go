@@ -22,7 +22,7 @@ func (s *nodeState) tolerates() bool { return s.attempt.Rules.Tolerate != nil }
 func (s *nodeState) isTouched() bool { return s.outdated == nil || s.updated != nil }
 
 func (s *nodeState) isTolerated() bool {
-	return s.tolerates() && (s.isTouched() || s.pull == pullBlocked) && inSet(s.attempt.Record.Tolerated, s.digest)
+	return s.tolerates() && (s.isTouched() || s.pull == pullBlocked && !s.held) && inSet(s.attempt.Record.Tolerated, s.digest)
 }
 
 // isTolerable reports whether Record.Tolerated can take the node. A canary, a verdict and a bad image always count.
@@ -58,7 +58,7 @@ func (s *nodeState) isSickAndWaits() bool { return s.tolerates() && s.hasSickOld
 
 // yieldsGate reports whether a sick node gets its request after the working nodes. Its gate would wait for a working pod for ever.
 func (s *nodeState) yieldsGate() bool {
-	return s.tolerates() && s.sick && s.attempt.Rules.Method.Gate != "" && !s.isTouched() && !s.held && !s.chosen
+	return s.tolerates() && s.sick && s.works() && s.attempt.Rules.Method.Gate != "" && !s.isTouched() && !s.held && !s.chosen
 }
 
 // sharesOutage reports whether the node became unreachable together with untouched nodes.
@@ -77,7 +77,6 @@ func (s *nodeState) addToleranceFacts(f *facts) {
 	leaves := s.blame.side == inFavor || s.blame.why == Sick
 	f.set(staysTolerated, listed && !leaves)
 	f.set(leavesTolerated, listed && leaves)
-	f.set(yieldsGate, s.yieldsGate())
 	f.set(isUntouched, untouched)
 	f.set(wentDownUntouched, untouched && s.unreachable() && !s.downBefore() && !s.sharesOutage())
 }
