@@ -50,6 +50,9 @@ func (a api) Observe(context.Context, types.NamespacedName) (daemonset.Objects, 
 	for _, p := range a.cache.pods {
 		o.Pods = append(o.Pods, p.object)
 	}
+	for _, p := range a.cache.pulls {
+		o.Pods = append(o.Pods, p.object)
+	}
 	return o, nil
 }
 
@@ -61,6 +64,10 @@ func (a api) CreatePod(_ context.Context, o *corev1.Pod) (*corev1.Pod, error) {
 	if err := a.admit(true); err != nil {
 		return nil, err
 	}
+	if o.Labels[pullLabel] != "" {
+		return a.createPull(o)
+	}
+	a.check(!a.steers, "steering creates a daemon pod")
 	if find(a.pods, func(p *pod) bool { return p.name == o.Name }) != nil {
 		return nil, apierrors.NewAlreadyExists(schema.GroupResource{}, o.Name)
 	}
@@ -75,12 +82,17 @@ func (a api) DeletePod(_ context.Context, ref daemonset.Ref) error {
 	if err := a.admit(true); err != nil {
 		return err
 	}
-	hasUID := func(p *pod) bool { return p.object.UID == ref.UID }
-	a.checker.podDeleted(find(a.cache.pods, hasUID))
-	p := find(a.pods, hasUID)
+	seen := a.cache.pod(ref.UID)
+	if seen == nil {
+		return a.deletePull(ref)
+	}
+	a.checker.podDeleted(seen)
+	p := a.pod(ref.UID)
 	if p == nil {
 		return apierrors.NewNotFound(schema.GroupResource{}, ref.Name)
 	}
+	a.check(p != a.denied, "a pod is deleted because its patch is denied")
+	a.checkStop(p)
 	a.terminate(p)
 	return nil
 }

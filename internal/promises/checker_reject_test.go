@@ -169,7 +169,8 @@ func (k *checker) checkRejection(plan *daemonset.Plan) {
 	if k.halted {
 		return
 	}
-	k.check(strings.Contains(a.Message, "An order is ignored") == malformed, "the message about a malformed order is wrong")
+	refusal := k.methods && strings.Contains(a.Message, "the API server refuses to") // it takes the place of the whole message
+	k.check(refusal || strings.Contains(a.Message, "An order is ignored") == malformed, "the message about a malformed order is wrong")
 	k.check((a.Phase == "Rejected") == k.isRejected && a.IsRejected() == k.isRejected, "the status is wrong about the rejection")
 	k.check(!slices.Contains(k.rejected, a.Stable), "a rejected revision is stable")
 	last := ""

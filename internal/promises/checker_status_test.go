@@ -34,6 +34,16 @@ func (k *checker) checkNames() {
 	}
 }
 
+// whyNeedsHelp is empty if the status asks for no help on the node.
+func (k *checker) whyNeedsHelp(name string) rollout.Reason {
+	for _, g := range k.account.NeedHelpBy {
+		if slices.Contains(g.Nodes, name) {
+			return g.Reason
+		}
+	}
+	return ""
+}
+
 func (k *checker) canLeaveOut(s *site, why rollout.Reason) bool {
 	passes := k.tolerate != "" && k.account.Stable == k.revision.Hash && s.outdated == nil && !k.fails(s)
 	switch why {
@@ -57,9 +67,15 @@ func (k *checker) canNeedHelp(s *site, why rollout.Reason) bool {
 	switch why {
 	case "Sick":
 		blamed := slices.Contains(k.blamed, s.name) // it has failed before it turned out to be sick
-		return k.stillSick(s) && k.tolerate == "" || blamed && k.canLeaveOut(s, why)
+		return k.stillSick(s) && (k.tolerate == "" || k.saw("a held sick node", s.held)) || blamed && k.canLeaveOut(s, why)
 	case "StuckTerminating":
 		return k.stuck(s)
+	case "Tolerated":
+		return s.held && k.canLeaveOut(s, why) || slices.Contains(k.blamed, s.name)
+	case "PullFailed":
+		return k.canLackImage(s) || slices.Contains(k.blamed, s.name)
+	case "AnalysisFailed":
+		return k.failsAnalysis(s)
 	case "Flapping":
 		return k.canFlap(s)
 	case "NodeLost":
@@ -98,9 +114,9 @@ func (k *checker) followBaked() {
 		switch early := s.down() && s.updated != nil && s.node.since < s.updated.created+k.deadline; {
 		case k.fails(s) || early:
 			k.hasBaked, k.approvable = without(k.hasBaked, s.name), without(k.approvable, s.name)
-		case k.baked(s) && !k.approved():
+		case k.ripe(s) && (!k.approved() || k.analysis):
 			k.hasBaked = with(k.hasBaked, s.name)
-			if k.says("AwaitingApproval") {
+			if k.says("AwaitingApproval", "AwaitingAnalysis") {
 				k.approvable = with(k.approvable, s.name)
 			}
 		}

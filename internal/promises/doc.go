@@ -4,7 +4,11 @@
 // compares every write and every status with the nodes and pods. It shares no code with the policies, and never parses the record.
 // It decides by itself which nodes are sick, and checks the reason of each node that the status names.
 // It also keeps its own list of rejected revisions, while the user aborts and retries, and a deploy tool erases the orders.
-// TestMethods does the same for steps, analysis, pre-pull, gates and updates in place. It checks the containers that really run.
+//
+// TestMethods has the same cluster, user and checker. It adds steps, analysis, pre-pull, gates, updates in place and cordoned nodes.
+// Pull pods meet full nodes, a full quota and errors of the registry. The user removes a lasting problem only if the status names it.
+// After a patch, the checker knows which container really runs, whatever the kubelet reports.
+// The test fails unless each valid pair of fields of policy.Spec has applied to some update, so a new field needs a place in rules.
 //
 // DAEMONPLAN_FIRST_SEED and DAEMONPLAN_SEEDS select the seeds. A single seed logs all that happens:
 //

@@ -16,11 +16,16 @@ const (
 	hurtsNode       behavior = "hurtsNode"    // until the pod is deleted
 	wrecksNode      behavior = "wrecksNode"   // until a good pod runs
 	killsKubelet    behavior = "killsKubelet" // until the user removes the pod
+	badTag          behavior = "badTag"
+	badMetrics      behavior = "badMetrics" // only the analysis notices
 )
 
 // disturb causes at most one fault.
 func (c *cluster) disturb() {
 	n := pick(c.dice, c.nodes...)
+	if c.methods && c.disturbMethods(n) {
+		return
+	}
 	isSick := n.state != up || count(c.podsOn(n.name), func(p *pod) bool { return !p.ready && c.now-p.created > minute }) > 0
 	switch x := c.IntN(100); {
 	case x < 8 && len(c.nodes) < 9:
@@ -93,7 +98,7 @@ func (c *cluster) stateOf(n *node) int {
 	state := n.fault
 	for _, p := range c.podsOn(n.name) {
 		ran := p.runs
-		p.runs = ran || c.now >= c.registryDownUntil && n.fault == up
+		p.runs = ran || n.fault == up && c.now >= p.lagsUntil && c.fetch(n, p.template) == pulled
 		switch b := p.template.behavior; {
 		case !p.runs || n.slow && !ran:
 		case b == good || b == wrecksNode:
@@ -112,7 +117,10 @@ func (c *cluster) stateOf(n *node) int {
 
 func (c *cluster) runPod(old *pod, n *node) {
 	p, b := *old, old.template.behavior
-	p.cannotPull = !p.runs && n.fault == up
+	if c.saw("a dead container that looks ready", c.now < p.lagsUntil && n.state == up) {
+		return
+	}
+	p.cannotPull = !p.runs && n.fault == up && c.fetch(n, p.template) > pulling
 	p.ready = p.runs && c.now >= p.unreadyUntil && b != neverReady && (b != failsOnOldNodes || n.created > 0) &&
 		(n.state == up || c.staysReady && (n.state == notReady || old.ready && n.since == c.now))
 	if n.defect == neverReady || b == flaps && (c.now-p.created)/minute%3 == 0 && c.chance(85) { // two pods must not take turns for ever
@@ -123,6 +131,9 @@ func (c *cluster) runPod(old *pod, n *node) {
 	}
 	if p.ready != old.ready {
 		p.since = c.now
+	}
+	if c.methods {
+		c.runContainer(old, &p, n)
 	}
 	if p != *old {
 		c.putPod(old, p)

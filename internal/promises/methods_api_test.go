@@ -3,11 +3,12 @@ package promises_test
 import (
 	"context"
 	"encoding/json"
-	"strings"
+	"errors"
+	"net/http"
 
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/strategicpatch"
@@ -16,122 +17,111 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset"
 )
 
-// methodAPI connects the Driver to a world, and shows its writes to the methodChecker.
-type methodAPI struct {
-	api
-	w *world
-}
+// This file contains the writes that only the methods need.
 
-func (w *world) create(node string, o *corev1.Pod) *pod {
-	o.ResourceVersion = w.nextVersion()
-	o.UID, o.CreationTimestamp, o.Generation, o.Spec.NodeName = types.UID(o.ResourceVersion), at(w.now), 1, node
-	hash := o.Labels[hashLabel]
-	p := &pod{name: o.Name, node: node, hash: hash, template: w.byHash[hash], since: w.now, process: &process{unreadyUntil: longAgo}, object: o}
-	w.pods, w.containers[p.process] = replace(w.pods, nil, p), &container{lagsUntil: longAgo}
-	return p
-}
+var (
+	errQuota = apierrors.NewForbidden(corev1.Resource("pods"), "pull", errors.New("exceeded quota: pods, requested: pods=1"))
+	// errImmutable is the only error of a patch that a new pod would not get.
+	errImmutable = apierrors.NewInvalid(schema.GroupKind{Kind: "Pod"}, "agent", field.ErrorList{
+		field.Forbidden(field.NewPath("spec"), "pod updates may not change fields other than the images"),
+	})
+	errBadValue = apierrors.NewInvalid(schema.GroupKind{Kind: "Pod"}, "agent", field.ErrorList{
+		field.Invalid(field.NewPath("spec", "containers").Index(0).Child("image"), "v1 ", "must not have leading or trailing whitespace"),
+	})
+	errDenied = &apierrors.StatusError{ErrStatus: metav1.Status{
+		Status: metav1.StatusFailure, Code: http.StatusUnprocessableEntity, Reason: metav1.StatusReasonInvalid, Message: "a policy denied the request",
+		Details: &metav1.StatusDetails{Causes: []metav1.StatusCause{{Message: "ValidatingAdmissionPolicy 'images' denied request"}}},
+	}}
+)
 
-func (w *world) change(old *pod, change func(*pod)) *corev1.Pod {
-	p := *old
-	p.object = p.object.DeepCopy()
-	change(&p)
-	p.object.ResourceVersion, p.hash = w.nextVersion(), p.object.Labels[hashLabel]
-	p.template, w.pods = w.byHash[p.hash], replace(w.pods, old, &p)
-	return p.object
-}
-
-func (w *world) evict(p *pod) {
-	if now := at(w.now); p.isPull() { // it has no grace period
-		w.pods = replace(w.pods, p, nil)
-	} else if p.deleted == 0 {
-		w.change(p, func(p *pod) { p.deleted, p.object.DeletionTimestamp = w.now, &now })
-	}
-}
-
-func (a methodAPI) CreatePod(_ context.Context, o *corev1.Pod) (*corev1.Pod, error) {
-	if err := a.admit(true); err != nil {
-		return nil, err
-	}
-	if find(a.pods, func(p *pod) bool { return p.name == o.Name }) != nil {
+func (a api) createPull(o *corev1.Pod) (*corev1.Pod, error) {
+	o = o.DeepCopy()
+	p := &pull{node: o.Spec.NodeName, owner: o.OwnerReferences[0].UID, created: a.now, object: o}
+	p.template = find(a.templates, func(t *template) bool { return t.image() == o.Spec.Containers[0].Image })
+	switch {
+	case a.saw("a refused pull", a.now < a.quotaFullUntil):
+		return nil, errQuota
+	case find(a.pulls, func(p *pull) bool { return p.object.Name == o.Name }) != nil:
 		return nil, apierrors.NewAlreadyExists(schema.GroupResource{}, o.Name)
 	}
-	node := o.Spec.NodeName
-	if node == "" {
-		a.check(!a.steers, "steering creates a daemon pod")
-		node = o.Spec.Affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution.NodeSelectorTerms[0].MatchFields[0].Values[0]
-	}
-	p := a.w.create(node, o.DeepCopy())
-	a.check(!p.isPull() || !a.w.rejects(a.templateIn(must(json.Marshal(o.Spec)))), "a node pulls a rejected template")
-	a.checker.created = append(a.checker.created, p)
-	return p.object, nil
+	a.checker.pullCreated(p)
+	o.ResourceVersion = a.nextVersion()
+	o.UID, o.CreationTimestamp = types.UID(o.ResourceVersion), at(a.now)
+	a.pulls, a.newPulls = replace(a.pulls, nil, p), append(a.newPulls, p)
+	return o, nil
 }
 
-func (a methodAPI) target(ref daemonset.Ref) (*pod, error) {
-	if p := find(a.pods, func(p *pod) bool { return p.object.UID == ref.UID }); p != nil {
-		return p, a.admit(true)
+// deletePull removes the pod at once, because it has no grace period.
+func (a api) deletePull(ref daemonset.Ref) error {
+	p := find(a.pulls, func(p *pull) bool { return p.object.UID == ref.UID })
+	if p == nil {
+		return apierrors.NewNotFound(schema.GroupResource{}, ref.Name)
 	}
-	return nil, apierrors.NewNotFound(schema.GroupResource{}, ref.Name)
-}
-
-func (a methodAPI) DeletePod(_ context.Context, ref daemonset.Ref) error {
-	p, err := a.target(ref)
-	if err != nil {
-		return err
-	}
-	if !p.isPull() && p.deleted == 0 {
-		a.saw("a replaced unfinished patch", p.object.Generation > 1 && a.w.containers[p.process].image != p.image())
-		a.w.checkStop(p)
-	}
-	a.w.evict(p)
+	a.pulls = replace(a.pulls, p, nil)
 	return nil
 }
 
-func (a methodAPI) patched(ref daemonset.Ref, patch []byte) (*pod, *corev1.Pod, error) { //nolint:revive // the model and the object of one pod
-	p, err := a.target(ref)
-	if err != nil {
-		return nil, nil, err
+// patched returns the pod as the patch would leave it. Its object has the result of the patch.
+func (a api) patched(ref daemonset.Ref, patch []byte) (pod, error) {
+	old := a.pod(ref.UID)
+	if old == nil {
+		return pod{}, apierrors.NewNotFound(schema.GroupResource{}, ref.Name)
+	}
+	if err := a.admit(true); err != nil {
+		return pod{}, err
 	}
 	if a.now < calm && a.chance(3) { // another client writes first
-		a.w.change(p, func(changed *pod) { p = changed })
+		old = a.putPod(old, *old)
 	}
-	o := &corev1.Pod{}
-	err = json.Unmarshal(must(strategicpatch.StrategicMergePatch(must(json.Marshal(p.object)), patch, o)), o)
-	if a.saw("a conflict of a pod", o.ResourceVersion != p.object.ResourceVersion) {
+	p, o := *old, &corev1.Pod{}
+	before := must(json.Marshal(&corev1.Pod{ObjectMeta: old.object.ObjectMeta, Spec: corev1.PodSpec{Containers: old.object.Spec.Containers}}))
+	err := json.Unmarshal(must(strategicpatch.StrategicMergePatch(before, patch, o)), o)
+	if a.saw("a conflict of a pod", o.ResourceVersion != old.object.ResourceVersion) {
 		err = errConflict
 	}
-	return p, o, err
+	o.Status = old.object.Status
+	p.object, p.hash, p.generation, p.template = o, o.Labels[hashLabel], o.Labels[generationLabel], a.byHash[o.Labels[hashLabel]]
+	p.marks = marks{request: o.Labels[requestLabel], passed: o.Labels[passedLabel], failed: o.Labels[failedLabel], annotations: &o.Annotations}
+	return p, err
 }
 
-func (a methodAPI) PatchPod(_ context.Context, ref daemonset.Ref, patch []byte) (*corev1.Pod, error) {
-	p, o, err := a.patched(ref, patch)
+func (a api) PatchPod(_ context.Context, ref daemonset.Ref, patch []byte) (*corev1.Pod, error) {
+	p, err := a.patched(ref, patch)
 	if err != nil {
 		return nil, err
 	}
-	if o.Labels[requestLabel] != "" {
-		a.w.checkRequest(p, o.Labels[requestLabel])
+	old := a.pod(ref.UID)
+	if !a.saw("a withdrawn request", p.request == "") {
+		a.checker.podRequested(old, p.request)
 	}
-	a.saw("a withdrawn request", p.request() != "" && o.Labels[requestLabel] == "")
-	return a.w.change(p, func(p *pod) { p.object = o }), nil
+	return a.storePatch(old, p), nil
 }
 
-func (a methodAPI) UpdatePod(_ context.Context, ref daemonset.Ref, patch []byte) (*corev1.Pod, error) {
-	p, o, err := a.patched(ref, patch)
-	if err != nil {
+func (a api) UpdatePod(_ context.Context, ref daemonset.Ref, patch []byte) (*corev1.Pod, error) {
+	p, err := a.patched(ref, patch)
+	old := a.pod(ref.UID)
+	switch {
+	case err != nil:
 		return nil, err
+	case a.saw("an invalid patch", a.chance(5)):
+		return nil, errImmutable
+	case a.saw("a denied patch", a.now < calm && a.chance(5)):
+		a.denied = old
+		return nil, pick(a.dice, errDenied, errBadValue)
 	}
-	if a.saw("an invalid patch", a.chance(5)) {
-		return nil, apierrors.NewInvalid(schema.GroupKind{Kind: "Pod"}, ref.Name, field.ErrorList{field.Forbidden(field.NewPath("spec"), "immutable")})
+	if a.check(p.template != nil, "a pod is patched to a revision that does not exist"); p.template == nil {
+		return nil, errRefused
 	}
-	a.w.checkPatch(p, o)
-	o.Generation++
-	return a.w.change(p, func(p *pod) { p.object = o }), nil
+	a.checker.podPatched(old, &p)
+	a.checkStop(old)
+	a.restart(&p)
+	return a.storePatch(old, p), nil
 }
 
-func (a methodAPI) PatchDaemonSet(_ context.Context, _ daemonset.Ref, patch []byte) (*appsv1.DaemonSet, error) {
-	if err := a.admit(strings.Contains(string(patch), `"resourceVersion":"`+a.spec.object.ResourceVersion+`"`)); err != nil {
-		return nil, err
-	}
-	a.saw("a rollback", true)
-	a.user.apply(a.templateIn(patch))
-	return a.spec.object, nil
+func (a api) storePatch(old *pod, p pod) *corev1.Pod {
+	stored := a.putPod(old, p)
+	a.checker.patched = append([]*pod{stored}, a.checker.patched...)
+	return stored.object
 }
+
+func (api) ListsPullPods() bool { return true }

@@ -1,211 +1,162 @@
 package promises_test
 
 import (
-	"fmt"
-	"reflect"
-	"strings"
+	"maps"
+	"slices"
+	"strconv"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// host is what really happens on a node.
+// This file adds containers, a gate program and an analysis to the cluster.
+
+// host is the part of a machine that the methods need.
 type host struct {
-	crio      bool
-	images    map[string]int // when each pull ends
-	fullUntil int            // the kubelet rejects pull pods
-	prepared  string         // the token for which the gate program has drained the node
-	taken     bool           // the program has stopped the daemon, and none has worked since
-	wasBroken bool           // an old pod was unready, so the node can count as sick
+	images       map[*template]int // when each pull ends
+	obstacle     pullState         // what happens to pull pods here
+	blockedUntil int               // when that ends
+	prepared     string            // the token for which the gate program has drained the node
+	taken        bool              // the program has stopped the daemon, and none has worked since
 }
 
+// marks are the labels and annotations that programs put on a pod.
+type marks struct {
+	request, passed, failed string
+	annotations             *map[string]string // can be nil; a pointer keeps pods comparable
+}
+
+// container is what the kubelet reports. After a patch, it can differ from the truth in the other fields of the pod.
 type container struct {
-	id, image       string // the image is empty while no container runs
-	started, starts int
-	lagsUntil       int // the status is old
+	born, patches   int
+	running, shown  bool // shown is the Ready condition
+	shownSince      int
+	starts, started int
+	oldStatus       *corev1.PodStatus // nil unless the kubelet has not reported since the patch
 }
 
-func (p *pod) image() string   { return p.object.Spec.Containers[0].Image }
-func (p *pod) request() string { return p.object.Labels[requestLabel] }
-func (p *pod) isPull() bool    { return p.object.Labels[pullLabel] != "" }
-
-// daemonOn returns the daemon pod that is not terminating; nil if there is none.
-func (s *store) daemonOn(name string) *pod {
-	return find(s.pods, func(p *pod) bool { return p.node == name && p.template != nil && p.deleted == 0 })
-}
-
-// serves reports whether the pod really works, and is not about to stop.
-func (w *world) serves(p *pod) bool {
-	return p != nil && p.deleted == 0 && w.containers[p.process].image == p.image() &&
-		p.template.behavior != neverReady && w.now >= p.unreadyUntil && w.node(p.node).state == up && p.node != w.sick
-}
-
-func (w *world) hasImage(node, image string) bool {
-	end, ok := w.hosts[node].images[image]
-	return ok && end <= w.now
-}
-
-// pull starts or continues a pull. It returns why the container waits, or nil.
-func (w *world) pull(p *pod) *corev1.ContainerStateWaiting {
-	if find(w.templates, func(t *template) bool { return t.image() == p.image() }).behavior == badTag {
-		return &corev1.ContainerStateWaiting{Reason: "ImagePullBackOff"}
-	}
-	if images := w.hosts[p.node].images; images[p.image()] == 0 {
-		images[p.image()] = w.now + pick(w.dice, 0, 20, 2*minute)
-	}
-	if !w.hasImage(p.node, p.image()) {
-		return &corev1.ContainerStateWaiting{Reason: "ContainerCreating"}
-	}
-	return nil
-}
-
-func (w *world) runHosts() {
-	for _, p := range w.pods {
-		switch {
-		case w.node(p.node).state != up:
-			if p.ready {
-				w.setStatus(p, p.object.Status.ContainerStatuses[0], false)
-			}
-		case p.deleted != 0:
-			if w.chance(70) {
-				w.pods = replace(w.pods, p, nil)
-			}
-		case p.isPull():
-			w.runPull(p)
-		default:
-			w.runDaemon(p)
+// disturbMethods causes at most one fault, and reports whether it has caused one.
+func (c *cluster) disturbMethods(n *node) bool {
+	switch x := c.IntN(100); {
+	case x < 5:
+		c.changeNode(n, func(n *node) { n.cordoned = !n.cordoned })
+	case x < 7: // one old pod breaks, or all do
+		for _, p := range filter(pick(c.dice, c.pods, c.podsOn(n.name)), func(p *pod) bool { return p.template != c.spec.template }) {
+			p.unreadyUntil = never
 		}
+	case !c.obstacles:
+		return false
+	case x < 17:
+		n.obstacle, n.blockedUntil = pick(c.dice, rejected, registryError), pick(c.dice, c.now+2*minute, never)
+	case x < 20:
+		n.obstacle, n.blockedUntil = pulling, c.now+12*minute
+	case x < 25: // a mirror does not have the tag yet
+		for _, o := range filter(c.nodes, func(o *node) bool { return o.blockedUntil < c.now }) {
+			o.obstacle, o.blockedUntil = imageError, c.now+2*minute
+		}
+	case x < 28:
+		c.quotaFullUntil = pick(c.dice, c.now+2*minute, never)
+	default:
+		return false
 	}
+	return true
 }
 
-// runPull has no garbage collector, so the program must delete each pull pod.
-func (w *world) runPull(p *pod) {
-	h, old := w.hosts[p.node], p.object.Status
-	if old.Phase == corev1.PodFailed {
+// runContainer updates what the kubelet reports of a pod.
+func (c *cluster) runContainer(old, p *pod, n *node) {
+	if p.runs && !p.running {
+		p.starts, p.started = p.starts+1, c.now
+	}
+	if p.restarts > old.restarts {
+		p.starts, p.started = p.starts+1, c.now
+	}
+	p.running, p.oldStatus = p.runs, nil
+	if shown := p.ready || p.patches > 0 && p.template.startupProbe && p.runs && n.state == up; shown != p.shown {
+		p.shown, p.shownSince, p.since = shown, c.now, c.now
+	}
+	n.taken = n.taken && (!p.ready || p.deleted != 0)
+}
+
+// renderDetails adds what only the methods read.
+func (c *cluster) renderDetails(p *pod) {
+	o := p.object
+	o.Spec, o.Generation = p.template.render().Spec, int64(p.patches)
+	if o.Spec.NodeName = p.node; !c.oldPods {
+		o.Generation++
+	}
+	o.Labels[requestLabel], o.Labels[passedLabel], o.Labels[failedLabel] = p.request, p.passed, p.failed
+	if maps.DeleteFunc(o.Labels, func(_, value string) bool { return value == "" }); p.annotations != nil {
+		o.Annotations = *p.annotations
+	}
+	if p.oldStatus != nil {
+		o.Status = *p.oldStatus
 		return
 	}
-	s := corev1.PodStatus{Phase: corev1.PodFailed}
-	if !w.saw("a rejected pull", old.Phase == "" && w.now < h.fullUntil) {
-		c := corev1.ContainerStatus{Name: "agent"}
-		switch c.State.Waiting = w.pull(p); {
-		case c.State.Waiting != nil:
-			s.Phase = corev1.PodPending
-		case w.saw("a pull with CRI-O", h.crio):
-			s.Phase, c.State.Waiting = corev1.PodPending, &corev1.ContainerStateWaiting{Reason: "CreateContainerError"}
-		default:
-			w.saw("a pull with containerd", true)
-			c.ImageID, c.State.Terminated = "digest", &corev1.ContainerStateTerminated{Reason: "StartError"}
-		}
-		s.ContainerStatuses = []corev1.ContainerStatus{c}
+	ready, s := &o.Status.Conditions[0], &o.Status.ContainerStatuses[0]
+	if ready.LastTransitionTime = at(p.shownSince); p.shown {
+		ready.Status = corev1.ConditionTrue
 	}
-	if !reflect.DeepEqual(old, s) {
-		w.change(p, func(p *pod) { p.object.Status = s })
+	s.Name, s.Image, s.Ready, s.RestartCount = "agent", "another-tag", p.shown, int32(max(p.starts-1, 0))
+	if p.starts > 0 {
+		s.ImageID, s.ContainerID = "digest", p.name+"/"+strconv.Itoa(p.starts)
+	}
+	if p.running {
+		s.State.Running = &corev1.ContainerStateRunning{StartedAt: at(p.started)}
+	} else if !p.cannotPull {
+		s.State.Waiting = &corev1.ContainerStateWaiting{Reason: "ContainerCreating"}
 	}
 }
 
-// runDaemon stops a container before it starts the next one. Meanwhile, the status shows the old one as ready.
-func (w *world) runDaemon(p *pod) {
-	c := w.containers[p.process]
-	if c.image != "" && c.image != p.image() {
-		c.image, c.lagsUntil = "", w.now+pick(w.dice, 0, 20, 2*minute)
-	}
-	waiting := w.pull(p)
-	if c.image == "" && waiting == nil && w.now >= c.lagsUntil {
-		c.id, c.image, c.started, c.starts = w.nextVersion(), p.image(), w.now, c.starts+1
-		if w.now > 0 && w.chance(30) {
-			c.lagsUntil = w.now + 20
-		}
-	}
-	if w.serves(p) {
-		w.noteService(p)
-	}
-	if w.now < c.lagsUntil {
-		w.saw("a dead container that looks ready", c.image == "" && p.ready)
-		return
-	}
-	s := corev1.ContainerStatus{Name: "agent", Image: "another-tag", ImageID: "digest", ContainerID: c.id, RestartCount: int32(max(c.starts-1, 0))}
-	if s.State.Waiting = waiting; waiting == nil {
-		s.State.Running, s.Ready = &corev1.ContainerStateRunning{StartedAt: at(c.started)}, w.serves(p)
-	}
-	w.setStatus(p, s, s.Ready)
+// restart stops the container of a patched pod. Until the next one starts, the status shows the old one as ready.
+func (c *cluster) restart(p *pod) {
+	p.created, p.since, p.restarts, p.ready = c.now, c.now, 0, false
+	p.patches, p.running, p.oldStatus = p.patches+1, false, &p.object.Status
+	p.runs, p.unreadyUntil, p.lagsUntil = false, longAgo, c.now+pick(c.dice, 0, 0, minute, 2*minute)
 }
 
-func (w *world) setStatus(p *pod, s corev1.ContainerStatus, ready bool) {
-	statuses := []corev1.ContainerStatus{s}
-	if ready == p.ready && reflect.DeepEqual(statuses, p.object.Status.ContainerStatuses) {
-		return
+func (p *program) runOtherPrograms() {
+	p.runPulls()
+	for _, n := range p.nodes {
+		p.runGate(n)
 	}
-	w.change(p, func(p *pod) {
-		if p.ready != ready {
-			p.ready, p.since = ready, w.now
-		}
-		p.object.Status = p.render("", nil).Status
-		p.object.Status.ContainerStatuses = statuses
-	})
-}
-
-// runGates is the gate program. After an update, it keeps the node until a daemon works there.
-func (w *world) runGates() {
-	for _, n := range w.nodes {
-		h, p, value := w.hosts[n.name], w.daemonOn(n.name), n.gate
-		w.saw("a held node that is down", n.state != up && value != "")
-		switch {
-		case n.state != up || p == nil || w.chance(30):
-		case p.request() == "":
-			if !h.taken || w.serves(p) {
-				value, h.prepared = "", ""
-			}
-		case value == "working":
-			value, h.prepared = p.request(), p.request()
-			if pull := find(w.podsOn(n.name), (*pod).isPull); w.saw("a drained pull pod", pull != nil) {
-				w.evict(pull)
-			}
-		case value != p.request():
-			value, h.prepared = "working", ""
-		}
-		w.changeNode(n, func(n *node) { n.gate = value })
+	if p.spec.rules.analysis {
+		p.runAnalysis()
 	}
 }
 
-func (w *world) runAnalysis() {
-	for _, p := range w.pods {
-		if !w.spec.rules.analysis || p.template != w.spec.template || !w.serves(p) || w.chance(60) {
+// runGate is the gate program. After an update, it keeps the node until a daemon works there, or the node gets no daemon.
+func (p *program) runGate(n *node) {
+	daemon, value := find(p.pods, func(q *pod) bool { return q.node == n.name && q.deleted == 0 }), n.gate
+	p.saw("a held node that is down", n.state != up && value != "")
+	switch {
+	case value == "" && (daemon == nil || daemon.request == ""), n.state == unreachable, p.chance(20):
+	case daemon == nil:
+		if !p.user.target().mayStartOn(n) {
+			value, n.prepared = "", ""
+		}
+	case daemon.request == "":
+		if !n.taken {
+			value, n.prepared = "", ""
+		}
+	case value == "working":
+		value, n.prepared = daemon.request, daemon.request
+		p.pulls = slices.DeleteFunc(slices.Clone(p.pulls), func(q *pull) bool { return p.saw("a drained pull pod", q.node == n.name) })
+	case value != daemon.request:
+		value, n.prepared = "working", ""
+	}
+	p.changeNode(n, func(n *node) { n.gate = value })
+}
+
+func (c *cluster) runAnalysis() {
+	for _, old := range c.pods {
+		if old.template != c.spec.template || !old.ready || old.passed == old.hash || old.failed == old.hash || c.chance(60) {
 			continue
 		}
-		label := failedLabel
-		if p.template.behavior != badMetrics {
-			label, w.proven[p.template] = passedLabel, with(w.proven[p.template], p.node)
+		p := *old
+		if p.template.behavior == badMetrics {
+			p.failed = p.hash
+		} else {
+			p.passed = p.hash
 		}
-		if p.object.Labels[label] != p.hash {
-			w.change(p, func(p *pod) { p.object.Labels[label] = p.hash })
-		}
+		c.putPod(old, p)
 	}
-}
-
-// runStock does what kube-controller-manager does for the strategy OnDelete.
-func (w *world) runStock() {
-	if status := w.spec.object.Status; status.ObservedGeneration < w.spec.object.Generation {
-		w.numberRevision()
-		status.ObservedGeneration = w.spec.object.Generation
-		w.putStatus(status)
-	}
-	for _, n := range w.nodes {
-		if find(w.pods, func(p *pod) bool { return p.node == n.name && p.template != nil }) == nil {
-			w.create(n.name, &corev1.Pod{Spec: w.spec.template.render().Spec, ObjectMeta: metav1.ObjectMeta{
-				Namespace: key.Namespace, Name: "agent-" + w.nextVersion(), OwnerReferences: w.owners(),
-				Labels: map[string]string{"app": "agent", hashLabel: w.currentRevision().Labels[hashLabel]},
-			}})
-		}
-	}
-}
-
-func (w *world) String() string {
-	var b strings.Builder
-	for _, n := range w.nodes {
-		fmt.Fprintf(&b, "\n%s %s state=%d gate=%s serves=%t", n.name, n.zone, n.state, n.gate, w.serves(w.daemonOn(n.name)))
-		for _, p := range w.podsOn(n.name) {
-			fmt.Fprintf(&b, " [%s %s pull=%t ready=%t deleted=%d %s]", p.image(), p.object.Status.Phase, p.isPull(), p.ready, p.deleted, p.request())
-		}
-	}
-	return b.String()
 }
