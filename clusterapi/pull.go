@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 )
@@ -19,7 +20,8 @@ func (a *applier) sendPull(ctx context.Context, m methodWrite) (*corev1.Pod, err
 	}
 	create := func(ctx context.Context) (*corev1.Pod, error) { return a.cfg.API.CreatePod(ctx, pull) }
 	stored, err := callForObject(ctx, a.Driver, m.Ref, create)
-	if !isRefusal(err) {
+	mentions := func(word string) bool { return strings.Contains(err.Error(), word) }
+	if !isRefusal(err) || !slices.ContainsFunc([]string{"quota", "request", "limit"}, mentions) {
 		return stored, err
 	}
 	spec := &a.daemonSet.Spec.Template.Spec

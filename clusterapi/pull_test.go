@@ -82,6 +82,8 @@ func TestRefusedPullPodStopsOnlyTheWayForward(t *testing.T) {
 	w.run(time.Minute)
 	refuses = true
 	w.setAnnotation(policy.Annotation, "{prePull: true, maxFailed: {pods: 1, deadline: 1m, rollback: true}}")
+	w.run(30 * time.Second)
+	require.Equal(t, "False Updating", w.shown(daemonset.Stalled), "a quota can have room again soon")
 	w.run(4 * time.Minute)
 	require.Equal(t, "True PullFailed", w.shown(daemonset.Stalled))
 	require.Regexp(t, "refuses to create pull pod.*exceeded quota.*remove prePull", w.daemonSet().Status.Conditions)

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -41,7 +42,7 @@ func (a *applier) remember(m methodWrite, result Write) Write {
 		delete(a.state.setbacks, m.Write)
 		return result
 	}
-	if apierrors.IsForbidden(result.Err) && a.cfg.PermissionHint != "" {
+	if apierrors.IsForbidden(result.Err) && a.cfg.PermissionHint != "" && !exceedsQuota(result.Err.Error()) {
 		result.Err = fmt.Errorf("%w. %s", result.Err, a.cfg.PermissionHint)
 	}
 	s := a.state.setbacks[m.Write]
@@ -109,7 +110,7 @@ func (s *state) reportRefusal(plan *daemonset.Plan) {
 		}
 		stalled := *plan.Rollout
 		// Package status reads the words "refuses to" and the verb.
-		stalled.Stalled, stalled.Message = true, "The old pod stays, because the API server refuses to "+refusal
+		stalled.Stalled, stalled.Message = stalled.Stalled || m.pull == nil || !exceedsQuota(refusal), "The old pod stays, because the API server refuses to "+refusal
 		if m.pull != nil {
 			stalled.Message += ". " + pulls.Remedy
 		}
@@ -118,10 +119,13 @@ func (s *state) reportRefusal(plan *daemonset.Plan) {
 	}
 }
 
+// exceedsQuota reports whether a refusal can end by itself, because other pull pods can be what fills the quota.
+func exceedsQuota(refusal string) bool { return strings.Contains(refusal, "exceeded quota") }
+
 // explainsStall reports whether the refusal of a write is what the user must correct. An undo soon continues without pull pods.
 func explainsStall(m methodWrite, r *daemonset.Rollout) bool {
 	if m.pull == nil {
 		return !r.Stalled
 	}
-	return !r.WayBack && (!r.Stalled || daemonset.Reason(r.Phase) == daemonset.PullFailed)
+	return !r.WayBack && !r.Stalled || daemonset.Reason(r.Phase) == daemonset.PullFailed
 }

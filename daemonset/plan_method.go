@@ -41,9 +41,9 @@ type GateRequest struct {
 	Patch json.RawMessage `json:"patch"`           // a JSON merge patch, with the UID and the resource version
 }
 
-// PodUpdate changes the images and labels of a pod in place. The caller deletes the pod instead if it cannot patch pods, or if the
-// API server says that an immutable part of the spec would change. After other refusals the pod must stay, because its
-// replacement could be refused too.
+// PodUpdate changes the images and labels of a pod in place. If the caller cannot patch pods, it deletes the pod instead. It also
+// does so if the API server says that an immutable part of the spec would change. After other refusals the pod must stay,
+// because its replacement could be refused too.
 type PodUpdate struct {
 	Node   string          `json:"node"`
 	Pod    Ref             `json:"pod"`

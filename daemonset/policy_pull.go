@@ -16,13 +16,16 @@ import (
 
 const (
 	pullRetry         = time.Minute      // at this age, a rejected pull pod is deleted, and a running one is delayed
-	pullCreateTimeout = 10 * time.Second // on the way back, a pull pod that is still missing then counts as refused
+	pullCreateTimeout = 10 * time.Second // in an undo, a pull pod that is still missing then counts as refused
 	pulledSuffix      = "-p"             // of a token; it remembers the pull, because a drain deletes the pull pod
 )
 
 func (a *attempt) prePulls() bool {
 	return a.state.Rules.Method.PrePull || a.state.Rules.Method.InPlace
 }
+
+// undoes is false for the nodes that are left after an update has made its revision stable.
+func (a *attempt) undoes() bool { return a.state.IsWayBack() && !a.state.Record.Promoted }
 
 // pullName returns the name of the pull pod for an outdated pod.
 func (a *attempt) pullName(outdated *corev1.Pod) string {
@@ -53,7 +56,7 @@ func (a *attempt) pullOn(n *node) (pull *corev1.Pod) {
 }
 
 // waitsForPull reports whether an outdated pod stays until its node has the new images. Every pod waits while the pull has an error,
-// because its replacement would have the same one. Otherwise a pod that is not ready never waits. The way back stops waiting if the
+// because its replacement would have the same one. Otherwise a pod that is not ready never waits. An undo stops waiting if the
 // pull pod is rejected, refused or overdue.
 func (a *attempt) waitsForPull(n *node, pod *rollout.Pod) bool {
 	pull := a.pullOf(pod.Object)
@@ -64,7 +67,7 @@ func (a *attempt) waitsForPull(n *node, pod *rollout.Pod) bool {
 		return true
 	case pod.Health == rollout.NotReady:
 		return false
-	case !a.state.IsWayBack() || state == rollout.PullDone:
+	case !a.undoes() || state == rollout.PullDone:
 		return true
 	case state == rollout.PullMissing:
 		return !a.hasRefusedPull()
@@ -80,13 +83,13 @@ func (a *attempt) deadline() time.Duration {
 	return rollout.DefaultDeadline
 }
 
-// hasRefusedPull reports whether a pull pod of the way back has not appeared. The other nodes then need none.
+// hasRefusedPull reports whether a pull pod of an undo has not appeared. The other nodes then need none.
 func (a *attempt) hasRefusedPull() bool {
 	r := &a.state.Record
-	return r.SkipPulls || a.state.IsWayBack() && slices.ContainsFunc(listedNodes(r.PullWaits), func(name string) bool {
+	return a.undoes() && (r.SkipPulls || slices.ContainsFunc(listedNodes(r.PullWaits), func(name string) bool {
 		n := a.index[name]
 		return n != nil && n.hasOutdatedPod() && a.pullOn(n) == nil && !a.now.Before(r.PullWaits[name].Since.Add(pullCreateTimeout))
-	})
+	}))
 }
 
 // planPull creates the pull pod for an outdated pod, unless it exists.
@@ -119,7 +122,7 @@ func (a *attempt) keepsPull(plan *Plan, pull *corev1.Pod) bool {
 		plan.NextChange = earlier(plan.NextChange, planTime(retry))
 	case state == rollout.PullRejected:
 		return false
-	case state == rollout.PullRunning && a.state.IsWayBack() && end.After(a.now):
+	case state == rollout.PullRunning && a.undoes() && end.After(a.now):
 		plan.NextChange = earlier(plan.NextChange, planTime(end))
 	case state == rollout.PullRunning && a.notesDelays() && retry.After(a.now):
 		plan.NextChange = earlier(plan.NextChange, planTime(retry))

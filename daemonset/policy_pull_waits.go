@@ -28,7 +28,7 @@ func (a *attempt) notePulls(plan *Plan, r *rollout.Record) {
 			r.PullWaits[name] = before[name]
 		}
 	}
-	if a.state.IsWayBack() {
+	if a.undoes() {
 		interval = pullRetry
 	} else {
 		a.notePullPods(before, r.PullWaits)
@@ -55,13 +55,14 @@ func (a *attempt) stillLacksPull(plan *Plan, name string) bool {
 	switch pull := a.pullOn(n); {
 	case slices.ContainsFunc(plan.Pulls, func(p PodPull) bool { return p.Node == name }):
 		return true
-	case n == nil || !n.hasOutdatedPod() || a.state.IsWayBack():
+	case n == nil || !n.hasOutdatedPod() || a.undoes():
 		return false
 	case pull != nil:
 		return rollout.PullStateOf(pull) == rollout.PullRejected || len(pull.Status.ContainerStatuses) == 0
 	}
 	reason, _ := a.totals.update.Wait(&n.outcome.update)
-	return slices.Contains([]rollout.Reason{"", rollout.BudgetExhausted, rollout.TooManyUnavailable, rollout.GroupLimitReached}, reason)
+	canBeChosenAgain := a.now.Before(a.state.Record.PullWaits[name].Since.Add(2 * pullRetry))
+	return canBeChosenAgain || slices.Contains([]rollout.Reason{"", rollout.BudgetExhausted, rollout.TooManyUnavailable, rollout.GroupLimitReached}, reason)
 }
 
 // notePullPods adds the pull pods that are rejected or delayed. The nodes of the last record keep their place.
@@ -97,7 +98,7 @@ func (a *attempt) nextWait(pull *corev1.Pod, w rollout.PullWait) (rollout.PullWa
 }
 
 // notesDelays reports whether the start of an error matters, because it can stop the update.
-func (a *attempt) notesDelays() bool { return a.state.Rules.MaxFailed != nil && !a.state.IsWayBack() }
+func (a *attempt) notesDelays() bool { return a.state.Rules.MaxFailed != nil && !a.undoes() }
 
 func rejectionOf(pull *corev1.Pod) string {
 	return plain.Clip(cmp.Or(pull.Status.Reason, string(pull.Status.Phase)))

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -231,11 +232,57 @@ func TestFullNodeLetsOtherNodesUpdate(t *testing.T) {
 func TestToleranceCoversFullNodes(t *testing.T) {
 	for nodes, full := range map[int]int{6: 1, 120: 12} {
 		l := newTimeline(t, nodes, nodes/6, fmt.Sprint(pullsAndRollsBack, ", tolerateFailed: ", full))
-		l.pullsEndIn(pullRejected("OutOfpods"), l.nodesWith("v1")[:full]...)
+		names := l.nodesWith("v1")[:full]
+		l.pullsEndIn(pullRejected("OutOfpods"), names...)
 		l.release("v2")
 		l.run(15 * time.Minute)
+		l.requireUnattended("Tolerated=" + strings.Join(names, ","))
+		require.Contains(t, l.plan.Rollout.Message, "rejects its pull pod (OutOfpods)")
+		for range 12 { // through a retry
+			l.run(10 * time.Second)
+			require.Equal(t, rollout.Complete, l.plan.Rollout.Phase)
+		}
+		require.Equal(t, names, l.daemonNodes("v1"))
+
+		l.pull = nil
+		l.run(3 * time.Minute)
 		l.requireUnattended("")
-		require.Len(t, l.daemonNodes("v2"), nodes, "the stable revision needs no pull")
+		require.Len(t, l.daemonNodes("v2"), nodes)
+	}
+}
+
+func TestToleratedNodeKeepsItsPodDuringASlowPull(t *testing.T) {
+	l := newTimeline(t, 6, 1, pullsAndRollsBack+", tolerateFailed: 1")
+	l.pullsEndIn(pullError("ContainerCreating", ""), "n00")
+	l.release("v2")
+	l.run(30 * time.Minute)
+	l.requireUnattended("Tolerated=n00")
+	require.Equal(t, []string{"n00"}, l.daemonNodes("v1"))
+}
+
+func TestCanaryThatRejectsItsPullPodGivesUpItsPlace(t *testing.T) {
+	l := newTimeline(t, 6, 1, pullsAndRollsBack+", canary: {nodes: 1}, approval: manual")
+	l.pullsEndIn(pullRejected("Evicted"), "n00", "n01")
+	l.release("v2")
+	l.run(30 * time.Minute)
+	require.Empty(t, l.stalled)
+	l.requirePhase(rollout.AwaitingApproval)
+	require.Equal(t, []string{"n02"}, l.daemonNodes("v2"))
+}
+
+func TestCanaryStallsIfAllNodesRejectTheirPullPods(t *testing.T) {
+	for _, nodes := range []int{1, 2, 20} {
+		l := newTimeline(t, nodes, 1, pullsAndRollsBack+", canary: {nodes: 1}")
+		l.pullsEndIn(pullRejected("SysctlForbidden"))
+		l.release("v2")
+		l.run(6 * time.Minute)
+		for range 30 {
+			l.run(10 * time.Second)
+			require.Equal(t, pullFailed, l.plan.Rollout.Phase, nodes)
+		}
+		l.pull = nil
+		l.run(time.Duration(nodes+2) * 2 * time.Minute)
+		l.requirePhase(rollout.Complete)
 	}
 }
 

@@ -192,7 +192,7 @@ func (s *nodeState) poolOf() Digest {
 }
 
 func (s *nodeState) addChoiceFacts(f *facts, stage *Stage) {
-	fit := s.testsTemplate() && (s.reached || s.requested || s.canStart())
+	fit := s.testsTemplate() && (s.reached || s.requested || s.canStart() && !s.hasJustRejectedPull())
 	f.set(isChosen, s.chosen)
 	f.set(isDesired, s.Eligible || s.reached)
 	f.set(isNeeded, s.isNeeded(stage))

@@ -62,6 +62,11 @@ const (
 	imageErrorCounts             // that error has lasted for a deadline; only this is evidence against the template
 )
 
+// needsPulls reports whether an outdated pod stays while its pull pod cannot run. In an undo it does not.
+func (a *Attempt) needsPulls() bool {
+	return (a.Rules.Method.PrePull || a.Rules.Method.InPlace) && (!a.IsWayBack() || a.Record.Promoted)
+}
+
 // readPull returns the problem of the pull. The outdated pod still runs, so waiting for a retry costs nothing.
 func (s *nodeState) readPull() pullProblem {
 	state, wait := PullStateOf(s.Pull), s.attempt.Record.PullWaits[s.Name]
@@ -82,10 +87,10 @@ func (s *nodeState) readPull() pullProblem {
 // pullWaitsSince returns since when the node has waited for its images. It returns false if that wait has no deadline.
 func (s *nodeState) pullWaitsSince(state PullState) (time.Time, bool) {
 	wait, listed := s.attempt.Record.PullWaits[s.Name]
-	switch method := s.attempt.Rules.Method; {
+	switch {
 	case state == PullFailing:
 		return s.Pull.CreationTimestamp.Time, true
-	case s.attempt.IsWayBack() || !method.PrePull && !method.InPlace: // the node updates without a pull
+	case !s.attempt.needsPulls() || !s.turn:
 		return time.Time{}, false
 	case state == PullRejected && !listed:
 		return s.Pull.CreationTimestamp.Time, true
@@ -117,5 +122,12 @@ func (s *nodeState) isExcusedFromPull() bool {
 // The record lists a limited number of such nodes, so that not every node gets a pull pod each minute.
 func (s *nodeState) waitsForNextPull() bool {
 	_, listed := s.attempt.Record.PullWaits[s.Name]
-	return listed && PullStateOf(s.Pull) == PullRejected && s.outdated != nil && s.outdated.Health != NotReady && !s.attempt.IsWayBack()
+	return listed && PullStateOf(s.Pull) == PullRejected && s.outdated != nil && s.outdated.Health != NotReady && s.attempt.needsPulls()
+}
+
+// hasJustRejectedPull reports whether a stage should choose another node. If the node is chosen again later, it keeps its place, so
+// that the update can stall.
+func (s *nodeState) hasJustRejectedPull() bool {
+	wait := s.attempt.Record.PullWaits[s.Name]
+	return wait.Rejection != "" && !s.hasCome(wait.Since.Add(time.Minute))
 }

@@ -23,7 +23,7 @@ type Totals struct {
 	evidence // only with an Attempt
 
 	// Select sets these fields.
-	selected   int  // its result
+	selected   int  // its result, without the steps of limitPull
 	gates      int  // how many more nodes can be held
 	yields     bool // see Yields
 	pace       Pace

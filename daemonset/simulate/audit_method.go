@@ -16,7 +16,7 @@ func (s *simulation) readMethod(v *view, pods []rollout.Pod) {
 		v.pulled = s.options.Plan.CustomizePod != nil || len(v.lacking(s.template)) == 0
 	}
 	a := s.attempt
-	v.pulled = v.pulled || s.prePulls() && a.IsWayBack() && s.cannotRunPull(v.node)
+	v.pulled = v.pulled || s.prePulls() && a.IsWayBack() && !a.Record.Promoted && s.cannotRunPull(v.node)
 	if key := a.Rules.Method.Gate; key != "" {
 		_, answered := v.obj.Labels[key]
 		v.held = answered || v.request() != ""

@@ -14,7 +14,7 @@ func TestNodeWithoutRoomForAPullPod(t *testing.T) {
 	const rollsBack = "prePull: true, maxFailed: {pods: 1, deadline: 5m, rollback: true}"
 	for text, want := range map[string]string{
 		"{" + rollsBack + "}":                    "Stalled after .*: 5 of 6 nodes complete, PullFailed",
-		"{" + rollsBack + ", tolerateFailed: 1}": "Complete after .*: 6 of 6 nodes complete",
+		"{" + rollsBack + ", tolerateFailed: 1}": "Complete after .*: 5 of 6 nodes complete",
 	} {
 		s := sixNodes()
 		s.Objects.Nodes[0].Status.Allocatable = corev1.ResourceList{corev1.ResourcePods: resource.MustParse("1")}

@@ -49,7 +49,7 @@ func causeIn(message, image string) string {
 			message = message[at+len(name):]
 		}
 	}
-	return strings.Join(strings.Fields(message), " ")
+	return strings.Join(strings.Fields(strings.TrimPrefix(message, "ErrImagePull: ")), " ")
 }
 
 // IsAboutImage reports whether a working node and registry would give the same error. An unknown cause is not about the image.

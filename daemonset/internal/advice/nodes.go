@@ -114,19 +114,22 @@ func isTransient(g rollout.NodeGroup) bool {
 // leftOutMessage returns the sentence about nodes that stay left out, and that about nodes that only come and go.
 func (s *Situation) leftOutMessage() (lasting, transient string) {
 	if groups := slices.DeleteFunc(slices.Clone(s.LeftOutBy), isTransient); len(groups) > 0 {
-		lasting = "Nodes that are left out: " + leftOutNames(groups) + "."
+		lasting = "Nodes that are left out: " + s.leftOutNames(groups) + "."
 	}
 	if groups := slices.DeleteFunc(slices.Clone(s.LeftOutBy), func(g rollout.NodeGroup) bool { return !isTransient(g) }); len(groups) > 0 {
-		transient = "The update does not wait for " + leftOutNames(groups) + "."
+		transient = "The update does not wait for " + s.leftOutNames(groups) + "."
 	}
 	return lasting, transient
 }
 
-func whyLeftOut(reason rollout.Reason) string {
+func (s *Situation) whyLeftOut(reason rollout.Reason) string {
 	switch reason {
 	case rollout.Sick:
 		return "Sick: the daemon was broken there before the update, and still is"
 	case rollout.Tolerated:
+		if s.Method.PrePull {
+			return "Tolerated: the daemon or its pull does not work there, within tolerateFailed"
+		}
 		return "Tolerated: the daemon does not work there, within tolerateFailed"
 	default:
 		return plain.Clip(string(reason))
@@ -134,11 +137,11 @@ func whyLeftOut(reason rollout.Reason) string {
 }
 
 // leftOutNames returns a text such as "a, b (NodeDown); c (Misscheduled)".
-func leftOutNames(groups []rollout.NodeGroup) string {
+func (s *Situation) leftOutNames(groups []rollout.NodeGroup) string {
 	const mostGroups = 10 // a policy in Go can have a reason for each node
 	var parts []string
 	for _, g := range groups[:min(len(groups), mostGroups)] {
-		parts = append(parts, someNames(g.Nodes, mostLeftOut)+" ("+whyLeftOut(g.Reason)+")")
+		parts = append(parts, someNames(g.Nodes, mostLeftOut)+" ("+s.whyLeftOut(g.Reason)+")")
 	}
 	if len(groups) > mostGroups {
 		parts = append(parts, "and more")

@@ -15,7 +15,6 @@ import (
 	"github.com/daemonplan/daemonplan/rollout/policy"
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/yaml"
@@ -45,7 +44,7 @@ func (g Gate) Sync(ctx context.Context, now time.Time) error {
 		return err
 	}
 	daemons, err := g.readDaemons(ctx, nodes.Items, now)
-	if err != nil && !apierrors.IsNotFound(err) { // a deleted DaemonSet awaits no pod, so its nodes are released
+	if err != nil {
 		return err
 	}
 	held := g.heldNodes(nodes.Items)
@@ -65,7 +64,7 @@ func (g Gate) Sync(ctx context.Context, now time.Time) error {
 			err = errors.Join(err, fmt.Errorf("node %s: %w", node.Name, failure))
 		}
 	}
-	return errors.Join(err, notice(fmt.Sprintf("nodes that wait, because the held nodes %.200s reach the limit", fmt.Sprint(held)), waiting),
+	return errors.Join(err, notice(fmt.Sprintf("nodes that wait, because the held nodes %.200s reach the limit of -max-held", fmt.Sprint(held)), waiting),
 		notice("ignored requests, because the policy lacks this gate or the DaemonSet excludes the node", ignored))
 }
 

@@ -27,7 +27,7 @@ func TestLabelsHoldNoMoreNodesThanTheLimit(t *testing.T) {
 		assert.Equal(t, want, c.cordoned(), limit)
 		assert.Equal(t, want, c.open(), limit)
 		assert.Equal(t, want, strings.Join(c.evicted, " "), limit)
-		require.ErrorContains(t, err, fmt.Sprintf("nodes that wait, because the held nodes [%s] reach the limit: [", want))
+		require.ErrorContains(t, err, fmt.Sprintf("nodes that wait, because the held nodes [%s] reach the limit of -max-held: [", want))
 		require.ErrorContains(t, err, "d]")
 	}
 }
@@ -130,23 +130,32 @@ func TestForgedPodsDrainNoOtherNodes(t *testing.T) {
 	assert.Empty(t, c.held())
 }
 
-func TestNodeIsReleasedIfNoPodWillCome(t *testing.T) {
-	for name, change := range map[string]func(*cluster){
-		"deleted DaemonSet": func(c *cluster) { require.NoError(t, c.client.Tracker().Delete(daemonSets, "demo", "agent")) },
-		"excluded node":     func(c *cluster) { c.changeNode("a", func(node *corev1.Node) { delete(node.Labels, "pool") }) },
-	} {
-		c := newCluster(t, "a")
-		c.request("a")
-		require.NoError(t, c.sync(3))
-		require.NoError(t, c.client.Tracker().Delete(pods, "demo", "agent-a"))
-		require.NoError(t, c.sync(1))
-		require.Equal(t, "a", c.cordoned(), name)
-		change(c)
-		assert.Equal(t, name == "deleted DaemonSet", strings.Contains(fmt.Sprint(c.sync(1)), `"agent" not found`), name)
-		assert.Empty(t, c.cordoned(), name)
-		assert.Empty(t, c.held(), name)
-		assert.Empty(t, c.nodes(func(node *corev1.Node) bool { return len(node.Annotations) > 0 }), name)
-	}
+func heldWithoutPod(t *testing.T) *cluster {
+	t.Helper()
+	c := newCluster(t, "a")
+	c.request("a")
+	require.NoError(t, c.sync(3))
+	require.NoError(t, c.client.Tracker().Delete(pods, "demo", "agent-a"))
+	require.NoError(t, c.sync(1))
+	require.Equal(t, "a", c.cordoned())
+	return c
+}
+
+func TestExcludedNodeIsReleased(t *testing.T) {
+	c := heldWithoutPod(t)
+	c.changeNode("a", func(node *corev1.Node) { delete(node.Labels, "pool") })
+	require.NoError(t, c.sync(1))
+	assert.Empty(t, c.cordoned())
+	assert.Empty(t, c.held())
+	assert.Empty(t, c.nodes(func(node *corev1.Node) bool { return len(node.Annotations) > 0 }))
+}
+
+// The name can have a typo, and the driver on the node can be half updated.
+func TestUnknownDaemonSetReleasesNoNode(t *testing.T) {
+	c := heldWithoutPod(t)
+	require.NoError(t, c.client.Tracker().Delete(daemonSets, "demo", "agent"))
+	require.ErrorContains(t, c.sync(1), `"agent" not found`)
+	assert.Equal(t, "a", c.cordoned())
 }
 
 func TestRecreatedDaemonSetInheritsHeldNodes(t *testing.T) {
