@@ -1,6 +1,7 @@
 package clusterapi
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -20,9 +21,9 @@ const setbackTimeout = 5 * time.Minute
 
 // setback is a methodWrite that did not succeed.
 type setback struct {
-	at      time.Time
-	delay   time.Duration // until the next attempt
-	refusal string        // the error, if the API server refused the write
+	first, at time.Time
+	delay     time.Duration // until the next attempt
+	refusal   string        // the error, if the API server refused the write
 	// doubted is a resource version that the pod may no longer have: the patch met a conflict, or its outcome is unknown.
 	doubted string
 }
@@ -46,6 +47,7 @@ func (a *applier) remember(m methodWrite, result Write) Write {
 		result.Err = fmt.Errorf("%w. %s", result.Err, a.cfg.PermissionHint)
 	}
 	s := a.state.setbacks[m.Write]
+	s.first = cmp.Or(s.first, a.cfg.Now())
 	s.at, s.delay = a.cfg.Now(), min(max(2*s.delay, time.Second), maxRetryAfter)
 	if isRefusal(result.Err) {
 		s.refusal = (&ApplyError{result}).Error()
@@ -104,13 +106,13 @@ func (s *state) doubtedPods(now time.Time) map[daemonset.Ref]bool {
 // reportRefusal marks the rollout as stalled if the plan repeats a write that the API server has refused.
 func (s *state) reportRefusal(plan *daemonset.Plan) {
 	for _, m := range methodWrites(*plan) {
-		refusal := s.setbacks[m.Write].refusal
-		if refusal == "" || plan.Rollout == nil || !explainsStall(m, plan.Rollout) {
+		b := s.setbacks[m.Write]
+		if b.refusal == "" || plan.Rollout == nil || !explainsStall(m, plan.Rollout) {
 			continue
 		}
-		stalled := *plan.Rollout
+		stalled, canEnd := *plan.Rollout, m.pull != nil && exceedsQuota(b.refusal) && b.at.Sub(b.first) < setbackTimeout
 		// Package status reads the words "refuses to" and the verb.
-		stalled.Stalled, stalled.Message = stalled.Stalled || m.pull == nil || !exceedsQuota(refusal), "The old pod stays, because the API server refuses to "+refusal
+		stalled.Stalled, stalled.Message = stalled.Stalled || !canEnd, "The old pod stays, because the API server refuses to "+b.refusal
 		if m.pull != nil {
 			stalled.Message += ". " + pulls.Remedy
 		}

@@ -70,7 +70,7 @@ func (a *attempt) waitsForPull(n *node, pod *rollout.Pod) bool {
 	case !a.undoes() || state == rollout.PullDone:
 		return true
 	case state == rollout.PullMissing:
-		return !a.hasRefusedPull()
+		return a.canRecord() && !a.hasRefusedPull() // only the record can show a refusal
 	default:
 		return state == rollout.PullRunning && a.now.Before(pull.CreationTimestamp.Add(a.deadline()))
 	}

@@ -57,7 +57,7 @@ const (
 	LimitReserved // the budget without the nodes of Terms.UsesBudget, because the node is one of them; it needs no Attempt
 
 	limitLast // the node is sick, and waits while working nodes can get a request
-	limitPull // the partition; the node is tolerated, and only tries its pull again
+	limitPull // only a stop of the update, because the node is tolerated, and only tries its pull again
 
 	numLimits
 )

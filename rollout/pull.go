@@ -90,7 +90,7 @@ func (s *nodeState) pullWaitsSince(state PullState) (time.Time, bool) {
 	switch {
 	case state == PullFailing:
 		return s.Pull.CreationTimestamp.Time, true
-	case !s.attempt.needsPulls() || !s.turn:
+	case !s.attempt.needsPulls(), !s.turn && state != PullRunning:
 		return time.Time{}, false
 	case state == PullRejected && !listed:
 		return s.Pull.CreationTimestamp.Time, true
@@ -116,6 +116,11 @@ func (s *nodeState) hasTolerablePull() bool {
 func (s *nodeState) isExcusedFromPull() bool {
 	brieflyUnready := s.pull == pullBlocked && s.outdated.Health == NotReady && !s.broken
 	return s.isExcused() && s.works() && (PullStateOf(s.Pull) == PullFailing || brieflyUnready)
+}
+
+// repeatsPull reports whether the step of a tolerated node can only create another pull pod.
+func (s *nodeState) repeatsPull() bool {
+	return s.isExcused() && s.pull == pullBlocked && s.outdated.Health != NotReady && s.Eligible && s.Role != OnlyStable
 }
 
 // waitsForNextPull reports whether the node leaves its place in the budget to others, until its rejected pull pod is replaced.

@@ -13,7 +13,12 @@ type pullHistory struct {
 	firstPulls map[string]int // when each node first needed a pull pod
 	rejectedOn []string       // nodes whose kubelet has rejected a pull pod
 	unsent     int            // how many planned pull pods were not created
+
+	wentForward bool // the attempt was an update before its revision became stable, so it is no undo
+	lackedPulls bool // its policy or its program could not have remembered that
 }
+
+func (k *checker) undoes() bool { return k.wayBack && !k.wentForward }
 
 // findPullHistory keeps one history for each attempt, because an attempt can continue after a sync whose record was refused.
 func (k *checker) findPullHistory(revision daemonset.Revision) {
@@ -56,12 +61,15 @@ func (k *checker) canToleratePull(s *site) bool {
 	return k.tolerate != "" && k.account.Tolerated > 0 && k.canLackImage(s) && !k.mustFailPull(s)
 }
 
-// skipsPull reports whether the way back has met a pull pod that does not run. An error of the pull still keeps the old pod.
+// skipsPull reports whether an undo has met a pull pod that does not run. An error of the pull still keeps the old pod.
 func (k *checker) skipsPull(s *site) bool {
-	if s.pull == nil {
-		return k.wayBack && (k.unsent > 0 || slices.Contains(k.rejectedOn, s.name))
+	switch {
+	case !k.wayBack || k.wentForward && !k.lackedPulls:
+		return false
+	case s.pull == nil:
+		return k.unsent > 0 || k.noRecord || slices.Contains(k.rejectedOn, s.name)
 	}
-	return k.wayBack && (s.pull.state == rejected || s.pull.state <= pulling && k.now-s.pull.created >= k.deadline)
+	return s.pull.state == rejected || s.pull.state <= pulling && k.now-s.pull.created >= k.deadline
 }
 
 // checkPulls checks that the status names each pull that has had an error for a deadline, and that an undo waits for no other.
@@ -72,6 +80,8 @@ func (k *checker) checkPulls(plan *daemonset.Plan) {
 		}
 	}
 	k.unsent += len(plan.Pulls)
+	k.wentForward = k.wentForward || !k.wayBack
+	k.lackedPulls = k.lackedPulls || k.noRecord || !k.prePull && !k.inPlace
 	for _, s := range filter(k.sites, func(s *site) bool { return s.pull != nil && s.pull.state == rejected }) {
 		k.rejectedOn = with(k.rejectedOn, s.name)
 	}
@@ -79,7 +89,7 @@ func (k *checker) checkPulls(plan *daemonset.Plan) {
 		hasError := s.pull.state == imageError || s.pull.state == registryError || s.pull.state == pulling && k.maxFailed > 0 && !k.wayBack
 		named := slices.Contains(k.account.NeedHelp, s.name) || slices.Contains(k.account.LeftOut, s.name)
 		k.check(named || !hasError || k.now-max(s.pull.created, s.node.since) < k.deadline, "the status does not name a pull with a lasting error")
-		k.check(!k.wayBack || s.pull.state != rejected || k.whyNeedsHelp(s.name) != "PullFailed", "an undo waits for a rejected pull pod")
+		k.check(!k.undoes() || s.pull.state != rejected || k.whyNeedsHelp(s.name) != "PullFailed", "an undo waits for a rejected pull pod")
 	}
 }
 

@@ -143,14 +143,14 @@ func (p *program) refreshPulls(old []*pull) int {
 	return sendEvents(nil, added, object, p.mapper.Pod) + sendEvents(slices.Concat(old, added), p.pulls, object, p.mapper.Pod)
 }
 
-// removeObstacles acts only if the status names the problem, so no update ends otherwise. On the way back, the user expects that
+// removeObstacles acts only if the status names the problem, so no update ends otherwise. In an undo, the user expects that
 // a full node or quota delays nothing.
 func (u *user) removeObstacles(n *node) {
 	named := slices.Contains(u.status.NeedHelp, n.name) && u.status.Stalled
-	if u.saw("a named obstacle", named && u.now < n.blockedUntil && (n.obstacle != rejected || !u.status.WayBack)) {
+	if u.saw("a named obstacle", named && u.now < n.blockedUntil && (n.obstacle != rejected || !u.status.undoes)) {
 		n.blockedUntil = longAgo
 	}
-	if u.saw("a named refusal", u.status.Stalled && u.now < u.quotaFullUntil && !u.status.WayBack && strings.Contains(u.status.Message, "exceeded quota")) {
+	if u.saw("a named refusal", u.status.Stalled && u.now < u.quotaFullUntil && !u.status.undoes && strings.Contains(u.status.Message, "exceeded quota")) {
 		u.quotaFullUntil = longAgo
 	}
 }
