@@ -13,10 +13,9 @@ import (
 // readMethod sets the fields for the pull and the gate.
 func (s *simulation) readMethod(v *view, pods []rollout.Pod) {
 	if s.prePulls() { // the images of a customized pod are unknown
-		v.pulled = s.options.Plan.CustomizePod != nil || len(v.lacking(s.template)) == 0
+		v.pulled = s.options.Plan.CustomizePod != nil || len(v.lacking(s.template)) == 0 || s.undoSkipsPull(v.node)
 	}
 	a := s.attempt
-	v.pulled = v.pulled || s.prePulls() && a.IsWayBack() && !a.Record.Promoted && s.cannotRunPull(v.node)
 	if key := a.Rules.Method.Gate; key != "" {
 		_, answered := v.obj.Labels[key]
 		v.held = answered || v.request() != ""
@@ -27,16 +26,19 @@ func (s *simulation) readMethod(v *view, pods []rollout.Pod) {
 	}
 }
 
-// cannotRunPull reports whether a pull pod of the node is rejected or overdue, or whether the record shows a missing one.
-func (s *simulation) cannotRunPull(n *node) bool {
+// undoSkipsPull reports whether an undo has a rejected or overdue pull pod on the node, or can have met a refusal.
+func (s *simulation) undoSkipsPull(n *node) bool {
 	a := s.attempt
+	if !a.IsWayBack() || a.Record.Promoted {
+		return false
+	}
 	for _, name := range slices.Sorted(maps.Keys(s.pulls)) {
 		if p := s.pulls[name]; p.node == n {
 			state := rollout.PullStateOf(p.obj)
 			return state == rollout.PullRejected || state == rollout.PullRunning && s.hasPassed(p.obj.CreationTimestamp.Time, s.deadline())
 		}
 	}
-	return len(a.Record.PullWaits) > 0 || a.Record.SkipPulls
+	return len(a.Record.PullWaits) > 0 || a.Record.SkipPulls || !a.recorded
 }
 
 // lacksVerdict reports whether the analysis has not passed the pod of a node.
