@@ -38,9 +38,9 @@ type PodUpdater interface {
 	UpdatePod(ctx context.Context, pod daemonset.Ref, strategicPatch []byte) (*corev1.Pod, error)
 }
 
-// PullPodLister is an optional part of a [ClusterAPI], for policies with prePull or inPlace. With it, the outdated pod becomes the
-// controller of its pull pod. Without it, pull pods have no controller, and kubectl drain needs --force while one is unfinished.
-// A type that wraps a ClusterAPI should pass this method on.
+// PullPodLister is an optional part of a [ClusterAPI] whose Observe also returns pull pods that have a controller. With it, the
+// outdated pod becomes the controller of its pull pod. Without it, pull pods have no controller, and kubectl drain needs --force
+// while one is unfinished. A type that wraps a ClusterAPI should pass this method on.
 type PullPodLister interface {
 	// ListsPullPods reports whether Observe returns the pods with [daemonset.PullLabel], even if they have a controller.
 	ListsPullPods() bool

@@ -345,6 +345,20 @@ func TestUndoWaitsForNoPullThatCannotRun(t *testing.T) {
 	}
 }
 
+func TestAbortWaitsForNoPullThatCannotRun(t *testing.T) {
+	for _, name := range []string{"disk pressure", "refused create"} {
+		l := newTimeline(t, 4, 1, "prePull: true, partition: 1, keepSpec: true")
+		l.insists = true
+		l.release("v2")
+		l.run(10 * time.Minute)
+		require.Len(t, l.daemonNodes("v2"), 3)
+		hindrances()[name].start(l)
+		l.order("reject", l.plan.Revision.Hash)
+		l.run(5 * time.Minute)
+		require.Len(t, l.daemonNodes("v1"), 4, name)
+	}
+}
+
 func TestEvictionDuringAnUndoIsNoRefusedPull(t *testing.T) {
 	l := newTimeline(t, 4, 1, "prePull: true, partition: 1")
 	l.release("v2")
