@@ -373,6 +373,21 @@ func TestEvictionDuringAnUndoIsNoRefusedPull(t *testing.T) {
 	require.Len(t, l.daemonNodes("v2"), 2)
 }
 
+func TestHeldNodeThatRejectsItsPullPodStallsBeforeItsTurn(t *testing.T) {
+	l := newTimeline(t, 4, 1, "prePull: true, gate: drained")
+	l.label("n03", "first", "yes")
+	l.pullsEndIn(pullRejected("OutOfpods"))
+	l.crashOn(func(node, _ string) bool { return node == "n00" })
+	l.run(10 * time.Second)
+	l.setPolicy("prePull: true, gate: drained, canary: {nodeSelector: {first: 'yes'}}")
+	l.release("v2")
+	l.sync()
+	require.Len(t, l.plan.Requests, 1, "the broken pod needs no pull")
+	l.crashOn(func(string, string) bool { return false })
+	l.run(7 * time.Minute)
+	l.requirePhase(pullFailed, "Node n00 rejects")
+}
+
 func TestRepairWaitsForNoRejectedPull(t *testing.T) {
 	l := newTimeline(t, 1, 1, pullsAndRollsBack)
 	l.pullsEndIn(pullRejected("OutOfpods"))

@@ -90,7 +90,7 @@ func (s *nodeState) pullWaitsSince(state PullState) (time.Time, bool) {
 	switch {
 	case state == PullFailing:
 		return s.Pull.CreationTimestamp.Time, true
-	case !s.attempt.needsPulls(), !s.turn && state != PullRunning:
+	case !s.attempt.needsPulls(), !s.turn && !s.requested && state != PullRunning:
 		return time.Time{}, false
 	case state == PullRejected && !listed:
 		return s.Pull.CreationTimestamp.Time, true

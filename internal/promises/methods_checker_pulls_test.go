@@ -15,7 +15,7 @@ type pullHistory struct {
 	unsent     int            // how many planned pull pods were not created
 
 	wentForward bool // the attempt was an update before its revision became stable, so it is no undo
-	lackedPulls bool // its policy or its program could not have remembered that
+	lackedPulls bool // its policy or its record cannot show that
 }
 
 func (k *checker) undoes() bool { return k.wayBack && !k.wentForward }
@@ -81,7 +81,7 @@ func (k *checker) checkPulls(plan *daemonset.Plan) {
 	}
 	k.unsent += len(plan.Pulls)
 	k.wentForward = k.wentForward || !k.wayBack
-	k.lackedPulls = k.lackedPulls || k.noRecord || !k.prePull && !k.inPlace
+	k.lackedPulls = k.lackedPulls || k.noRecord || k.hasLostRecord() || !k.prePull && !k.inPlace
 	for _, s := range filter(k.sites, func(s *site) bool { return s.pull != nil && s.pull.state == rejected }) {
 		k.rejectedOn = with(k.rejectedOn, s.name)
 	}

@@ -146,7 +146,8 @@ func (p *program) refreshPulls(old []*pull) int {
 // removeObstacles acts only if the status names the problem, so no update ends otherwise. In an undo, the user expects that
 // a full node or quota delays nothing.
 func (u *user) removeObstacles(n *node) {
-	named := slices.Contains(u.status.NeedHelp, n.name) && u.status.Stalled
+	oneOfMany := u.phase() == "StillBroken" && u.status.WhyLeftOut(n.name) == "Tolerated"
+	named := slices.Contains(u.status.NeedHelp, n.name) && u.status.Stalled || oneOfMany
 	if u.saw("a named obstacle", named && u.now < n.blockedUntil && (n.obstacle != rejected || !u.status.undoes)) {
 		n.blockedUntil = longAgo
 	}
