@@ -56,6 +56,7 @@ const (
 
 	LimitReserved // the budget without the nodes of Terms.UsesBudget, because the node is one of them; it needs no Attempt
 
+	limitHeld // as LimitPolicy, but first, because the node is held and other nodes can need its place for a request
 	limitLast // the node is sick, and waits while working nodes can get a request
 	limitPull // only a stop of the update, because the node is tolerated, and only tries its pull again
 

@@ -57,8 +57,11 @@ func (s *nodeState) comesOrGoes() Reason {
 func (s *nodeState) isSickAndWaits() bool { return s.tolerates() && s.hasSickOldPod() && !s.held }
 
 // yieldsGate reports whether a sick node gets its request after the working nodes. Its gate would wait for a working pod for ever.
+// A stage that has chosen the node needs it. The record keeps such a choice after the stages have changed.
 func (s *nodeState) yieldsGate() bool {
-	return s.tolerates() && s.sick && s.works() && s.attempt.Rules.Method.Gate != "" && !s.isTouched() && !s.held && !s.chosen
+	stage := s.attempt.openStage()
+	needed := s.chosen && stage != nil && stage.Selector == nil
+	return s.tolerates() && s.sick && s.works() && s.attempt.Rules.Method.Gate != "" && !s.isTouched() && !s.held && !needed
 }
 
 // sharesOutage reports whether the node became unreachable together with untouched nodes.

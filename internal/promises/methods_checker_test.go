@@ -62,10 +62,7 @@ func (k *checker) updatesLast(s *site) bool {
 
 // gateLimit returns how many nodes can be held, if the percentage of the policy applies to this number of nodes.
 func (k *checker) gateLimit(nodes int) int {
-	limit := k.budget.of(k.desired())
-	if nodes > 0 || !k.maxUnavailable.isPercentage() {
-		limit = min(limit, k.maxUnavailable.of(nodes))
-	}
+	limit := min(k.budget.of(k.desired()), k.maxUnavailable.of(nodes))
 	if k.custom {
 		limit = min(limit, customBudget)
 	}
