@@ -61,7 +61,9 @@ func (s *nodeState) isCreateLate() bool {
 	}
 	// A node can get the stable template instead. The record shows that only after the next plan.
 	gotStablePod := r.KeepStable && s.outdated != nil && !s.outdated.Object.CreationTimestamp.Time.Before(since)
+	// If a write of the record fails, it can still list a node whose updated pod came and now terminates.
+	gotUpdatedPod := ok && slices.ContainsFunc(s.Pods, func(p Pod) bool { return p.Updated && !p.Object.CreationTimestamp.Time.Before(since) })
 	// Records of older programs also list nodes that wait for a pull pod.
 	pulls := s.outdated != nil && s.attempt.Rules.Method != Method{}
-	return ok && !gotStablePod && !pulls && s.expectsPod() && s.hasCome(since.Add(deadline))
+	return ok && !gotStablePod && !gotUpdatedPod && !pulls && s.expectsPod() && s.hasCome(since.Add(deadline))
 }

@@ -162,10 +162,11 @@ func (a *advance) changeChosen(removed []Digest, added []*policyResult) {
 // noteBaked updates Record.Baked while the stage waits for an approval or a verdict, which can take days.
 func (a *advance) noteBaked() {
 	attempt, r := a.in.Attempt, &a.next
+	awaitsVerdict := a.nodes[isUnripe] == 0 && a.nodes[needsVerdict] > 0
 	switch {
 	case a.nodes[losesBake] > 0:
 		r.Baked = without(r.Baked, digestsOf(a.with(losesBake)))
-	case a.nodes[bakedNewly] > 0 && len(r.Baked)+a.nodes[bakedNewly] <= maxListed && (!attempt.IsApproved(attempt.Rules.Approval) || a.nodes[isUnripe] == 0):
+	case a.nodes[bakedNewly] > 0 && len(r.Baked)+a.nodes[bakedNewly] <= maxListed && (!attempt.IsApproved(attempt.Rules.Approval) || awaitsVerdict):
 		r.Baked = changeSet(r.Baked, nil, a.with(bakedNewly))
 	}
 }

@@ -79,6 +79,7 @@ func (s *nodeState) addToleranceFacts(f *facts) {
 	f.set(isTolerable, s.isTolerable())
 	leaves := s.blame.side == inFavor || s.blame.why == Sick
 	f.set(staysTolerated, listed && !leaves)
+	f.set(toleratedAndDown, listed && !leaves && untouched && !s.works())
 	f.set(leavesTolerated, listed && leaves)
 	f.set(isUntouched, untouched)
 	f.set(wentDownUntouched, untouched && s.unreachable() && !s.downBefore() && !s.sharesOutage())
