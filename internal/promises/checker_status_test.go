@@ -137,7 +137,8 @@ func (k *checker) followVictims() {
 	k.victims = filter(k.victims, func(name string) bool {
 		s := k.site(name)
 		removedSick := s.node == nil && (k.stillSick(s) || len(s.pods) == 0 && slices.Contains(before, name))
-		return !removedSick && !k.saw("a removed baked canary", k.hasLeft(s) && slices.Contains(k.hasBaked, name))
+		removedUntouched := s.node == nil && s.outdated != nil && s.updated == nil // it only had a request
+		return !removedSick && !removedUntouched && !k.saw("a removed baked canary", k.hasLeft(s) && slices.Contains(k.hasBaked, name))
 	})
 }
 
