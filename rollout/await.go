@@ -59,11 +59,15 @@ func (s *nodeState) isCreateLate() bool {
 	if !ok && s.isWithoutPod() {
 		s.hasCome(r.LastAwaited.Add(deadline)) // then Await can add the node
 	}
-	// A node can get the stable template instead. The record shows that only after the next plan.
-	gotStablePod := r.KeepStable && s.outdated != nil && !s.outdated.Object.CreationTimestamp.Time.Before(since)
-	// If a write of the record fails, it can still list a node whose updated pod came and now terminates.
-	gotUpdatedPod := ok && slices.ContainsFunc(s.Pods, func(p Pod) bool { return p.Updated && !p.Object.CreationTimestamp.Time.Before(since) })
 	// Records of older programs also list nodes that wait for a pull pod.
 	pulls := s.outdated != nil && s.attempt.Rules.Method != Method{}
-	return ok && !gotStablePod && !gotUpdatedPod && !pulls && s.expectsPod() && s.hasCome(since.Add(deadline))
+	return ok && !s.gotPodSince(since) && !pulls && s.expectsPod() && s.hasCome(since.Add(deadline))
+}
+
+// gotPodSince reports whether the wait has ended, although the record still lists the node. With Record.KeepStable, the pod can have
+// the stable template. After a failed write of the record, the updated pod can be terminating already.
+func (s *nodeState) gotPodSince(since time.Time) bool {
+	return slices.ContainsFunc(s.Pods, func(p Pod) bool {
+		return (p.Updated || s.attempt.Record.KeepStable && !p.Terminating) && !p.Object.CreationTimestamp.Time.Before(since)
+	})
 }
