@@ -78,3 +78,18 @@ func TestOutageReplacesNoApprovalIfStableRevisionIsDeleted(t *testing.T) {
 	l.requirePhase(rollout.AwaitingApproval)
 	require.Equal(t, []string{"n03"}, l.nodesWith("v1"))
 }
+
+func TestCanaryThatGoesDownKeepsItsPlaceWithoutStableRevision(t *testing.T) {
+	l := newTimeline(t, 4, 2, "canary: {nodes: 1}, keepStable: true")
+	stable := types.NamespacedName{Namespace: "demo", Name: l.plan.Revision.Name}
+	l.release("v2")
+	l.sync()
+	l.planner.RemoveRevision(stable)
+	l.now = l.now.Add(time.Second)
+	l.setNode("n00", corev1.ConditionUnknown)
+	l.changeNode("n00", func(n *corev1.Node) {
+		n.Spec.Taints = []corev1.Taint{{Key: corev1.TaintNodeUnreachable, Effect: corev1.TaintEffectNoSchedule}}
+	})
+	l.run(2 * time.Minute)
+	require.Equal(t, []string{"n01", "n02", "n03"}, l.nodesWith("v1"))
+}
