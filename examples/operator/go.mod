@@ -3,8 +3,8 @@ module github.com/daemonplan/daemonplan/examples/operator
 go 1.26.0
 
 require (
-	github.com/daemonplan/daemonplan v0.0.0-20261226082244-9f40d1e5a35a
-	github.com/daemonplan/daemonplan/clusterapi/controllerruntime v0.0.0-20261226082244-9f40d1e5a35a
+	github.com/daemonplan/daemonplan v0.0.0-20261226082615-d388e1b6009c
+	github.com/daemonplan/daemonplan/clusterapi/controllerruntime v0.0.0-20261226082615-d388e1b6009c
 	github.com/stretchr/testify v1.12.1
 	k8s.io/api v0.37.2
 	k8s.io/apimachinery v0.37.2
