@@ -113,6 +113,7 @@ func TestOnlyALastingImageErrorRollsBack(t *testing.T) {
 		pullError("ErrImagePull", resolving+"docker.io/library/v2: not found"),
 		pullError("ImagePullBackOff", `Back-off pulling image "v2"`),
 		pullError("ErrImagePull", resolving+"no match for platform in manifest: not found"),
+		pullError("ErrImagePull", "the registry has no image v2"),
 		pullError("InvalidImageName", ""),
 	} {
 		l := newTimeline(t, 4, 1, pullsAndRollsBack)

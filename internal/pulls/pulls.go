@@ -60,6 +60,6 @@ func (e Error) IsAboutImage() bool {
 	cause := strings.ToLower(e.Cause)
 	return cause == "" || slices.ContainsFunc([]string{
 		"not found", "manifest unknown", "name unknown", "does not exist", "no such image", "no match for platform", "no matching manifest",
-		"no image found", "unauthorized", "authentication required", "access denied", "denied: ", "403 forbidden",
+		"no image", "unauthorized", "authentication required", "access denied", "denied: ", "403 forbidden",
 	}, func(phrase string) bool { return strings.Contains(cause, phrase) })
 }
