@@ -94,8 +94,8 @@ type PodCreate struct {
 	// Template replaces Plan.Template for this pod, and shares memory with it. It is nil without
 	// Options.CustomizePod, unless the reason is StablePod.
 	Template *corev1.PodTemplateSpec `json:"template,omitempty"`
-	// Stable is the template for Plan.WithoutUpdate. It is nil unless the policy keeps the stable template, and on a node
-	// that a gate has prepared.
+	// Stable is the template for Plan.WithoutUpdate. It is nil unless the policy keeps the stable template. It is also nil
+	// on a node that a gate has prepared.
 	Stable *corev1.PodTemplateSpec `json:"stable,omitempty"`
 }
 

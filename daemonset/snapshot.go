@@ -33,8 +33,8 @@ type Objects struct {
 	// Otherwise existing pods can count as updated.
 	DaemonSet *appsv1.DaemonSet `json:"daemonSet"`
 	Nodes     []*corev1.Node    `json:"nodes,omitempty"`
-	// Pods must contain all pods that the DaemonSet owns, and the orphans in its namespace that its
-	// selector matches, and its pull pods. Other pods count as if they were in OtherPods; a pod in both lists counts once.
+	// Pods must contain all pods that the DaemonSet owns, its pull pods, and the orphans in its namespace that its
+	// selector matches. Other pods count as if they were in OtherPods; a pod in both lists counts once.
 	Pods []*corev1.Pod `json:"pods,omitempty"`
 	// Revisions must contain all revisions that the DaemonSet owns, and the matching orphans in its
 	// namespace. Revisions of other owners show which names are taken.

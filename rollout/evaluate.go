@@ -58,7 +58,7 @@ const (
 
 	limitHeld // as LimitPolicy, but first, because the node is held and other nodes can need its place for a request
 	limitLast // the node is sick, and waits while working nodes can get a request
-	limitPull // only a stop of the update, because the node is tolerated, and only tries its pull again
+	limitPull // the node is tolerated and only gets another pull pod, so it waits only while the update is stopped
 
 	numLimits
 )
