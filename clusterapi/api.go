@@ -13,6 +13,9 @@ import (
 // ClusterAPI connects the Driver to an API server. An adapter implements its three reads and ten
 // writes, and makes no decisions. The package clusterapi/contract tests an implementation.
 //
+// A wrapper that embeds this interface, such as a logger, hides the optional methods of [PodUpdater] and [PullPodLister]. The
+// Driver then deletes pods that it should patch, so pass these methods on.
+//
 // The following rules apply to all methods:
 //
 //   - Several goroutines can call the methods at the same time.

@@ -57,8 +57,11 @@ func NewDriver(cfg Config) (*Driver, error) {
 //
 // The error joins an [ApplyError] for each of the first ten failed writes. After an error, callers should retry with an
 // exponential delay. Otherwise they sync again after Result.RequeueAfter, or earlier if an event affects the
-// DaemonSet. A [Runner] does both.
+// DaemonSet. A [Runner] does both. With Options.Steer, Sync only returns an error; use package steering.
 func (d *Driver) Sync(ctx context.Context, key types.NamespacedName) (Result, error) {
+	if d.cfg.Options.Steer && !d.cfg.DryRun {
+		return Result{}, errors.New("clusterapi: with Options.Steer, Sync would write for the DaemonSet controller; use package steering")
+	}
 	return d.SyncWith(ctx, key, d.Plan)
 }
 

@@ -54,7 +54,7 @@ func (c *cluster) planLeftovers(plan *Plan, keepsRequest, keepsPull func(*corev1
 	if len(requests)+len(pulls) == 0 || c.problem.Reason != "" {
 		return
 	}
-	if _, hasPolicy := c.ds.obj.Annotations[policy.Annotation]; hasPolicy && c.ds.onDelete {
+	if _, hasPolicy := c.ds.obj.Annotations[policy.Annotation]; c.ds.onDelete && (hasPolicy || steeringReports(c.ds.obj)) {
 		return
 	}
 	for _, name := range slices.Sorted(maps.Keys(requests)) {

@@ -7,6 +7,7 @@ import (
 	"github.com/daemonplan/daemonplan/clusterapi"
 	"github.com/daemonplan/daemonplan/daemonset"
 	appsv1 "k8s.io/api/apps/v1"
+	authorizationv1 "k8s.io/api/authorization/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -124,6 +125,22 @@ func (a *API) PatchConditions(ctx context.Context, ds daemonset.Ref, conditions 
 	stored, err := a.Client.AppsV1().DaemonSets(ds.Namespace).
 		Patch(ctx, ds.Name, types.StrategicMergePatchType, patch, metav1.PatchOptions{}, "status")
 	return stored, clusterapi.PatchError(err, appsv1.Resource("daemonsets"), ds)
+}
+
+// MayUpdateRevisions implements steering.Client. By default, every authenticated user may ask that.
+func (a *API) MayUpdateRevisions(ctx context.Context, namespace string) (bool, error) {
+	review, err := a.Client.AuthorizationV1().SelfSubjectAccessReviews().Create(ctx, &authorizationv1.SelfSubjectAccessReview{
+		Spec: authorizationv1.SelfSubjectAccessReviewSpec{ResourceAttributes: &authorizationv1.ResourceAttributes{
+			Namespace: namespace, Verb: "update", Group: appsv1.GroupName, Resource: "controllerrevisions",
+		}},
+	}, metav1.CreateOptions{})
+	return err == nil && review.Status.Allowed, err
+}
+
+// PatchNode implements steering.Client.
+func (a *API) PatchNode(ctx context.Context, node daemonset.Ref, mergePatch []byte) error {
+	_, err := a.Client.CoreV1().Nodes().Patch(ctx, node.Name, types.MergePatchType, mergePatch, metav1.PatchOptions{})
+	return clusterapi.PatchError(err, corev1.Resource("nodes"), node)
 }
 
 // RecordEvent implements clusterapi.Writer.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/daemonplan/daemonplan/clusterapi"
+	"github.com/daemonplan/daemonplan/clusterapi/steering"
 	"github.com/daemonplan/daemonplan/clusterapi/trim"
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/prometheus/client_golang/prometheus"
@@ -41,6 +42,9 @@ type Config struct {
 
 	// Driver configures the syncs. Its fields API, Incremental and Options.Owner must not be set. AllPodEvents is always true.
 	Driver clusterapi.Config
+	// Steering makes the Controller steer the DaemonSets of Driver.Select, beside kube-controller-manager. If it is nil, the
+	// Controller takes the place of that DaemonSet controller.
+	Steering *steering.Options
 	// WrapSyncer returns the Syncer that the work queue calls. If it is nil, the queue calls the Driver.
 	WrapSyncer func(*clusterapi.Driver) clusterapi.Syncer
 	// Runner configures the work queue. A zero Cooldown means 50 milliseconds.
@@ -75,12 +79,12 @@ func New(cfg Config) (*Controller, error) {
 	if !cfg.Driver.Options.Owner.Empty() {
 		return nil, errors.New("clientgo: Config.Driver.Options.Owner is set, but a Controller reconciles only DaemonSets")
 	}
+	if err := cfg.configureSyncer(); err != nil {
+		return nil, err
+	}
 	cfg.Name = cmp.Or(cfg.Name, DefaultName)
 	cfg.CacheSyncTimeout = cmp.Or(cfg.CacheSyncTimeout, DefaultCacheSyncTimeout)
 	cfg.Runner.Cooldown = cmp.Or(cfg.Runner.Cooldown, 50*time.Millisecond)
-	if cfg.WrapSyncer == nil {
-		cfg.WrapSyncer = func(d *clusterapi.Driver) clusterapi.Syncer { return d }
-	}
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
@@ -110,6 +114,22 @@ func New(cfg Config) (*Controller, error) {
 		c.election, err = newElection(cfg)
 	}
 	return c, err
+}
+
+// configureSyncer sets WrapSyncer.
+func (cfg *Config) configureSyncer() (err error) {
+	switch {
+	case cfg.Steering != nil && (cfg.Steering.Program == "" || cfg.WrapSyncer != nil):
+		return errors.New("clientgo: Config.Steering needs a Program, and no Config.WrapSyncer")
+	case cfg.Steering != nil:
+		cfg.WrapSyncer, err = steering.Configure(&cfg.Driver, &API{Client: cfg.Client}, *cfg.Steering)
+	case cfg.WrapSyncer != nil:
+	case cfg.Driver.Options.Steer && !cfg.Driver.DryRun:
+		return errors.New("clientgo: Config.Driver.Options.Steer is set; to steer, set Config.Steering")
+	default:
+		cfg.WrapSyncer = func(d *clusterapi.Driver) clusterapi.Syncer { return d }
+	}
+	return err
 }
 
 func readsAllPods(cfg Config) bool {

@@ -8,6 +8,7 @@ import (
 	"log/slog"
 
 	"github.com/daemonplan/daemonplan/clusterapi"
+	"github.com/daemonplan/daemonplan/clusterapi/steering"
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/go-logr/logr"
 	appsv1 "k8s.io/api/apps/v1"
@@ -38,6 +39,10 @@ type Options struct {
 	// Options.Scheduling or Options.Surge, the cache of the manager must contain all pods and nodes, with all fields. With
 	// Options.CustomizePod, it must contain complete nodes.
 	Driver clusterapi.Config
+
+	// Steering makes the controller steer the DaemonSets of Driver.Select, beside kube-controller-manager. If it is nil, the
+	// controller creates the pods itself.
+	Steering *steering.Options
 
 	// Controller configures the work queue. If its RateLimiter is nil, failed syncs are retried after the delays of
 	// clusterapi.RunnerOptions.
@@ -73,6 +78,10 @@ func SetupWithManager(mgr manager.Manager, options Options) (*clusterapi.Driver,
 		AllPods: planning.Scheduling != nil || planning.Surge != daemonset.SurgeAnyway,
 	}
 	options.Driver.API = api
+	wrap, err := options.configureSyncer(api)
+	if err != nil {
+		return nil, err
+	}
 	driver, err := clusterapi.NewDriver(options.Driver)
 	if err != nil {
 		return nil, err
@@ -90,11 +99,24 @@ func SetupWithManager(mgr manager.Manager, options Options) (*clusterapi.Driver,
 		Watches(&corev1.Pod{}, eventHandler(mapper.Pod)).
 		Watches(&appsv1.ControllerRevision{}, eventHandler(mapper.Revision)).
 		Watches(&corev1.Node{}, eventHandler(mapper.Node)).
-		Complete(reconciler(driver))
+		Complete(reconciler(wrap(driver)))
 	if err != nil {
 		return nil, fmt.Errorf("controllerruntime: %w", err)
 	}
 	return driver, nil
+}
+
+// configureSyncer returns the function that turns the Driver into the Syncer of the work queue.
+func (o *Options) configureSyncer(api *API) (func(*clusterapi.Driver) clusterapi.Syncer, error) {
+	switch {
+	case o.Steering != nil && o.Steering.Program == "":
+		return nil, errors.New("controllerruntime: Options.Steering.Program is empty")
+	case o.Steering != nil:
+		return steering.Configure(&o.Driver, api, *o.Steering)
+	case o.Driver.Options.Steer && !o.Driver.DryRun:
+		return nil, errors.New("controllerruntime: Options.Driver.Options.Steer is set; to steer, set Options.Steering")
+	}
+	return func(d *clusterapi.Driver) clusterapi.Syncer { return d }, nil
 }
 
 // daemonSetChanged also forgets the template of a deleted DaemonSet, because no sync follows if it is not selected.
@@ -108,9 +130,9 @@ func (a *API) daemonSetChanged(mapper *clusterapi.EventMapper) func(prev, cur *a
 }
 
 // reconciler returns a Reconciler that runs one sync for each request.
-func reconciler(driver *clusterapi.Driver) reconcile.Reconciler {
+func reconciler(syncer clusterapi.Syncer) reconcile.Reconciler {
 	return reconcile.Func(func(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
-		result, err := driver.Sync(ctx, request.NamespacedName)
+		result, err := syncer.Sync(ctx, request.NamespacedName)
 		if err != nil {
 			return reconcile.Result{}, err // the rate limiter decides when to retry
 		}

@@ -15,7 +15,7 @@ import (
 	"github.com/daemonplan/daemonplan/placement"
 )
 
-// Client simulates a process that uses the cluster. It implements clusterapi.ClusterAPI. Use
+// Client simulates a process that uses the cluster. It implements clusterapi.ClusterAPI and steering.Client. Use
 // [Cluster.NewClient] to create one. It is safe for concurrent use.
 type Client struct {
 	cluster *Cluster

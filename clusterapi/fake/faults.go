@@ -14,7 +14,7 @@ import (
 // ErrCrashed is the error of all calls after the client crashed or was closed.
 var ErrCrashed = errors.New("fake: the client has crashed")
 
-// Call is a method of clusterapi.ClusterAPI, or a group of methods.
+// Call is a method of clusterapi.ClusterAPI or steering.Client, or a group of methods.
 type Call string
 
 // Values of Call.
@@ -35,10 +35,14 @@ const (
 	PatchDaemonSet        Call = "PatchDaemonSet"
 	UpdateDaemonSetStatus Call = "UpdateStatus"
 	RecordEvent           Call = "RecordEvent"
+
+	PatchConditions    Call = "PatchConditions"
+	MayUpdateRevisions Call = "MayUpdateRevisions"
+	PatchNode          Call = "PatchNode"
 )
 
 func (c Call) isWrite() bool {
-	return !slices.Contains([]Call{Observe, GetDaemonSet, GetRevision, RecordEvent}, c)
+	return !slices.Contains([]Call{Observe, GetDaemonSet, GetRevision, RecordEvent, MayUpdateRevisions}, c)
 }
 
 // When is the time of a fault in a call.

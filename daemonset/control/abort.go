@@ -20,7 +20,7 @@ import (
 )
 
 // Abort rejects the current revision, so that it updates no further node until a [Retry]. It also ends a pause, and returns to the
-// template of the stable revision unless the policy has keepSpec. It returns an error if the stable revision is unknown, deleted
+// template of the stable revision unless the policy has keepSpec or is unknown. It returns an error if the stable revision is unknown, deleted
 // or current.
 //
 // [Change.Patch] does all this in one request. Use [Change.AfterOrder] if a deploy tool or an operator manages the DaemonSet.
@@ -63,13 +63,15 @@ func Abort(s daemonset.Snapshot) (Change, error) {
 }
 
 // requestsKeepSpec also looks into an invalid policy, because a typing error must not make an abort write the template.
+// An unknown policy counts as keepSpec for the same reason.
 func requestsKeepSpec(ds *appsv1.DaemonSet, plan *daemonset.Plan) bool {
-	return specOf(ds).KeepSpec || policyError(plan) != nil && strings.Contains(strings.ToLower(ds.Annotations[policy.Annotation]), "keepspec")
+	return specOf(ds).KeepSpec || hasOwnPolicy(ds) ||
+		policyError(plan) != nil && strings.Contains(strings.ToLower(ds.Annotations[policy.Annotation]), "keepspec")
 }
 
 func (c *Change) keepTemplate(stable string) error {
 	c.Message = "The template stays, and the pods return to the stable revision " + stable + "."
-	if steer.IsRequested(c.basis) {
+	if steer.FollowerOf(c.basis) == steer.BySteering {
 		c.Message = "The template stays."
 		c.warn("With steering, the updated pods stay, and new pods still get this template. Go back with your deploy tool.")
 	}
@@ -94,7 +96,7 @@ func (c *Change) restoreTemplate(stable *appsv1.ControllerRevision, hash, tool s
 
 func stableRevision(o *daemonset.Objects, plan *daemonset.Plan) (*appsv1.ControllerRevision, error) {
 	r, undo := plan.Rollout, "choose a revision with kubectl rollout history and kubectl rollout undo"
-	if specOf(o.DaemonSet).KeepSpec || deploytool.Of(&o.DaemonSet.ObjectMeta, "spec", "template") != "" {
+	if specOf(o.DaemonSet).KeepSpec || hasOwnPolicy(o.DaemonSet) || deploytool.Of(&o.DaemonSet.ObjectMeta, "spec", "template") != "" {
 		undo = "deploy a template that works"
 	}
 	switch {

@@ -19,57 +19,50 @@ var errNoDaemonSet = errors.New("the snapshot is invalid, because it has no Daem
 // Unattended returns a warning if the status shows no response of a program to the rollout policy. Otherwise it is empty.
 // It cannot detect a program that has stopped in the middle of an update.
 func Unattended(ds *appsv1.DaemonSet) string {
-	if !steer.IsRequested(ds) {
+	if steer.FollowerOf(ds) != steer.BySteering {
 		return ""
 	}
 	stale := condition.IsTrue(ds, daemonset.RolledOut) && condition.Of(ds, daemonset.RolledOut).Reason != fmt.Sprint("Generation", ds.Generation)
 	if steer.IsSteered(ds) && !stale && condition.Of(ds, steer.Stalled).Reason != string(steer.NotOnDelete) {
 		return ""
 	}
-	return "No program has responded yet. Check that daemonplan-steer runs, because nothing else replaces outdated pods."
+	program := "daemonplan-steer"
+	if hasOwnPolicy(ds) {
+		program = condition.Steerer(ds)
+	}
+	return "No program has responded yet. Check that " + program + " runs, because nothing else replaces outdated pods."
 }
 
-// controllerReadsPolicy reports whether the DaemonSet controller itself follows policies and pauses. The last writer of the status
-// takes precedence over the conditions, because these can be left from another controller.
-func controllerReadsPolicy(ds *appsv1.DaemonSet) bool {
-	var last metav1.ManagedFieldsEntry
-	for _, entry := range ds.ManagedFields {
-		if entry.Subresource == "status" && (last.Time == nil || entry.Time != nil && !entry.Time.Before(last.Time)) {
-			last = entry
-		}
-	}
-	switch {
-	case ds.Spec.UpdateStrategy.Type == appsv1.OnDeleteDaemonSetStrategyType, last.Manager == "kube-controller-manager":
-		return false
-	case last.Manager == "daemonplan-controller": // see examples/controller/command/connect.go
-		return true
-	}
-	reports := condition.IsTrue(ds, daemonset.Reconciling) || condition.IsTrue(ds, daemonset.Stalled) || condition.IsTrue(ds, daemonset.RolledOut)
-	return reports && !steer.IsSteered(ds)
+// hasOwnPolicy reports whether a program steers with a policy that the DaemonSet does not show, as an operator can.
+func hasOwnPolicy(ds *appsv1.DaemonSet) bool {
+	return steer.FollowerOf(ds) == steer.BySteering && !steer.IsRequested(ds)
 }
 
 // checkFollowed returns an error if a pause or an approval would have no effect.
 func checkFollowed(ds *appsv1.DaemonSet) error {
-	if steer.IsRequested(ds) || controllerReadsPolicy(ds) {
+	if follower := steer.FollowerOf(ds); follower == steer.BySteering || follower == steer.ByController {
 		return nil
 	}
 	return errors.New("no program follows a rollout policy for this DaemonSet, and kube-controller-manager ignores pauses and approvals; steer it first")
 }
 
-// planOf returns the plan of the program that updates the DaemonSet.
+// planOf returns the plan for the rollout policy. If no program follows it, the plan still shows the record.
 func planOf(s daemonset.Snapshot) (daemonset.Plan, error) {
-	read := policy.FromAnnotation(policy.Annotation)
-	o := daemonset.Options{Policy: read}
-	if steer.IsRequested(s.Objects.DaemonSet) {
-		o = steer.OptionsFor(s.Objects.DaemonSet, o).PlanOptions()
+	ds, o, compute := s.Objects.DaemonSet, steer.ProgramOptions(), daemonset.Compute
+	if steer.FollowerOf(ds) == steer.BySteering {
+		o = steer.OptionsFor(ds, o).PlanOptions()
 	}
-	plan, err := daemonset.Compute(s, o)
-	if plan.Reason == daemonset.UnknownTemplateFields { // a plan that creates no pods does not need these fields
-		plan, err = daemonset.Compute(s, daemonset.Options{Steer: true, Policy: func(ds *appsv1.DaemonSet) (rollout.Policy, error) {
+	if hasOwnPolicy(ds) {
+		compute = steer.Preview
+	}
+	plan, err := compute(s, o)
+	if read := o.Policy; plan.Reason == daemonset.UnknownTemplateFields { // a plan that creates no pods does not need these fields
+		o.Steer, o.Policy = true, func(ds *appsv1.DaemonSet) (rollout.Policy, error) {
 			p, err := read(ds)
 			p.Rules.KeepStable = false
 			return p, err
-		}})
+		}
+		plan, err = compute(s, o)
 	}
 	if err == nil && plan.Reason != "" {
 		err = fmt.Errorf("the DaemonSet cannot update now; the reason is %s", plan.Reason)
@@ -114,6 +107,8 @@ func (c *Change) warnAboutPhase(r *daemonset.Rollout) {
 	case c.order.verb == "reject" && r.Reason != rollout.OutsideWindow: // the message of the abort says the rest
 	case phase == steer.Rejected, c.order.verb == "retry" && r.Stalled:
 		c.warn(r.Message)
+	case phase == steer.Paused && hasOwnPolicy(c.basis) && c.basis.Annotations[policy.PausedAnnotation] == "":
+		c.warn("The update stays paused by the rollout policy of " + condition.Steerer(c.basis) + ".")
 	case phase == steer.Paused:
 		c.warn("The update stays paused until you resume it.")
 	}

@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/internal/condition"
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
@@ -33,7 +34,7 @@ func Steer(s daemonset.Snapshot, text []byte) (Change, error) {
 	c := newChange(ds, "The rollout policy is set. The DaemonSet controller follows it, so the update strategy stays.")
 	c.annotate(policy.Annotation, string(yamltext.Normalize(text)))
 	after := c.annotated(s)
-	if !controllerReadsPolicy(ds) {
+	if steer.FollowerOf(ds) != steer.ByController {
 		c.useOnDelete()
 		after.Objects.DaemonSet.Spec.UpdateStrategy.Type = appsv1.OnDeleteDaemonSetStrategyType
 	}
@@ -46,6 +47,9 @@ func Steer(s daemonset.Snapshot, text []byte) (Change, error) {
 	}
 	c.warnAboutPolicy(specOf(after.Objects.DaemonSet), &plan)
 	c.warnAboutDeployTool()
+	if hasOwnPolicy(ds) {
+		c.warn("This policy can have no effect, because " + condition.Steerer(ds) + " has steered the DaemonSet with its own.")
+	}
 	return c, nil
 }
 
@@ -84,7 +88,7 @@ func (c *Change) warnAboutPolicy(spec policy.Spec, plan *daemonset.Plan) {
 }
 
 func (c *Change) warnAboutRollback() {
-	if !controllerReadsPolicy(c.basis) {
+	if steer.FollowerOf(c.basis) != steer.ByController {
 		c.warn("maxFailed.rollback has no effect with steering. Abort a failed update yourself, or set keepSpec: true.")
 	} else if tool := deploytool.Of(&c.basis.ObjectMeta, "spec", "template"); tool != "" {
 		c.warn("A rollback would write the template, which is managed by " + tool + ". Set keepSpec: true.")
@@ -112,6 +116,9 @@ func HandBack(s daemonset.Snapshot) (Change, error) {
 		return Change{}, errNoDaemonSet
 	}
 	ds := s.Objects.DaemonSet
+	if hasOwnPolicy(ds) {
+		return newChange(ds, "There is no rollout policy to remove. The DaemonSet is steered by "+condition.Steerer(ds)+", so end the steering there."), nil
+	}
 	if !metav1.HasAnnotation(ds.ObjectMeta, policy.Annotation) {
 		return newChange(ds, fmt.Sprintf("There is no rollout policy. The update strategy stays %s.", ds.Spec.UpdateStrategy.Type)), nil
 	}

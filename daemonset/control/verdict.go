@@ -36,7 +36,7 @@ func Verdict(s daemonset.Snapshot, passed bool, expected string) (Change, error)
 		return Change{}, err
 	case cmp.Or(expected, attempt) != attempt:
 		return Change{}, fmt.Errorf("the current attempt is %s, not %.80q; no verdict was given", attempt, expected)
-	case plan.Rollout == nil, specOf(ds).Analysis == "":
+	case plan.Rollout == nil, specOf(ds).Analysis == "" && !hasOwnPolicy(ds):
 		return Change{}, errors.New("a verdict has no effect, because the rollout policy lacks analysis: external")
 	case plan.Rollout.WayBack:
 		return Change{}, fmt.Errorf("attempt %s takes no verdict, because it is complete or its revision was stable", attempt)
@@ -64,6 +64,10 @@ func Verdict(s daemonset.Snapshot, passed bool, expected string) (Change, error)
 func judgedPods(s daemonset.Snapshot, plan *daemonset.Plan, passed bool) []*corev1.Pod {
 	pods, r := updatedPods(s, plan), plan.Rollout
 	failed, awaiting := pods[rollout.AnalysisFailed], pods[rollout.AwaitingAnalysis]
+	if hasOwnPolicy(s.Objects.DaemonSet) {
+		failed, awaiting = byLabels(pods[""], plan)
+		pods = nil // the policy can lack an analysis
+	}
 	switch {
 	case !passed && len(failed)+len(awaiting) == 0:
 		return pods[""]
@@ -75,6 +79,18 @@ func judgedPods(s daemonset.Snapshot, plan *daemonset.Plan, passed bool) []*core
 		return awaiting
 	}
 	return nil
+}
+
+// byLabels finds the failed and the awaiting pods without the policy.
+func byLabels(updated []*corev1.Pod, plan *daemonset.Plan) (failed, awaiting []*corev1.Pod) {
+	for _, pod := range updated {
+		if hash := plan.Revision.Hash; pod.Labels[rollout.FailedLabel] == hash {
+			failed = append(failed, pod)
+		} else if pod.Labels[rollout.PassedLabel] != hash && plan.Rollout.Phase == rollout.AwaitingAnalysis {
+			awaiting = append(awaiting, pod)
+		}
+	}
+	return failed, awaiting
 }
 
 // updatedPods returns the live updated pods by the state of their analysis.

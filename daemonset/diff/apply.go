@@ -9,6 +9,8 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
+
+	"github.com/daemonplan/daemonplan/daemonset/steer"
 )
 
 // restartedAt is the template annotation of kubectl rollout restart. Applying a manifest does not remove it.
@@ -49,6 +51,9 @@ func update(stored, sent *appsv1.DaemonSet) *appsv1.DaemonSet {
 	setDefaults(applied)
 	if generation, ok := stored.Annotations[appsv1.DeprecatedTemplateGeneration]; ok {
 		applied.Annotations = merge(applied.Annotations, map[string]string{appsv1.DeprecatedTemplateGeneration: generation}, notIn(nil))
+	}
+	if steer.IsRequested(stored) && steer.FollowerOf(applied) == steer.BySteering && !steer.IsRequested(applied) {
+		applied.Status.Conditions = nil // the program hands the DaemonSet back; it has no policy of its own
 	}
 	before := stored.DeepCopy()
 	setDefaults(before)

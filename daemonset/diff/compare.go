@@ -22,7 +22,7 @@ func Snapshots(before, after daemonset.Snapshot, o daemonset.Options) (Report, e
 	if c.before, err = newSide(before, o); err != nil {
 		return Report{}, err
 	}
-	if !o.Steer && c.before.steered && !steer.IsRequested(after.Objects.DaemonSet) {
+	if !o.Steer && c.before.steered && steer.FollowerOf(after.Objects.DaemonSet) != steer.BySteering {
 		o.Policy = nil // kube-controller-manager takes over, and ignores a policy that stays
 	}
 	if c.after, err = newSide(after, o); err != nil {
@@ -57,7 +57,7 @@ func newSide(s daemonset.Snapshot, o daemonset.Options) (side, error) {
 		return side{}, nil
 	}
 	plan, err := steer.Preview(s, o)
-	return side{Index: inspect.NewIndex(s, plan), ds: s.Objects.DaemonSet, plan: plan, steered: o.Steer || steer.IsRequested(s.Objects.DaemonSet)}, err
+	return side{Index: inspect.NewIndex(s, plan), ds: s.Objects.DaemonSet, plan: plan, steered: o.Steer || steer.FollowerOf(s.Objects.DaemonSet) == steer.BySteering}, err
 }
 
 func (s *side) strategy() Strategy {

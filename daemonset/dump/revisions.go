@@ -18,6 +18,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
+	"github.com/daemonplan/daemonplan/daemonset/steer"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
 
@@ -76,17 +77,24 @@ func inferRevision(o *daemonset.Objects) history {
 	}
 	*o = s.Objects
 	status := &o.DaemonSet.Status
-	if _, ok := o.DaemonSet.Annotations[policy.Annotation]; ok && status.UpdatedNumberScheduled < status.DesiredNumberScheduled {
+	if hasPolicy(o.DaemonSet) && status.UpdatedNumberScheduled < status.DesiredNumberScheduled {
 		return lostRecord
 	}
 	return inferredHistory
+}
+
+// hasPolicy reports whether the DaemonSet has a rollout policy that a program can follow.
+func hasPolicy(ds *appsv1.DaemonSet) bool {
+	_, annotated := ds.Annotations[policy.Annotation]
+	follower := steer.FollowerOf(ds)
+	return follower == steer.BySteering || annotated && follower != steer.ByNobody
 }
 
 // currentHash returns the hash of the newest pod with the current template generation. It is empty if there is none.
 func currentHash(o *daemonset.Objects) string {
 	generation, belongs := o.DaemonSet.Annotations[appsv1.DeprecatedTemplateGeneration], belongsTo(o.DaemonSet)
 	newest := &corev1.Pod{}
-	if _, ok := o.DaemonSet.Annotations[policy.Annotation]; ok { // older pods have the generation of an earlier DaemonSet
+	if hasPolicy(o.DaemonSet) { // older pods have the generation of an earlier DaemonSet
 		newest.CreationTimestamp = o.DaemonSet.CreationTimestamp
 	}
 	for _, pod := range o.Pods {

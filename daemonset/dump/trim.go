@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -13,8 +14,15 @@ import (
 
 // trim removes the fields that take most of the memory of a dump, and that the library does not read.
 func (d *decoder) trim(obj object) {
+	managers := obj.GetManagedFields()
 	obj.SetManagedFields(nil)
 	switch obj := obj.(type) {
+	case *appsv1.DaemonSet: // steer.FollowerOf reads who writes the status
+		for _, m := range managers {
+			if m.FieldsType, m.FieldsV1 = "", nil; m.Subresource == "status" {
+				obj.ManagedFields = append(obj.ManagedFields, m)
+			}
+		}
 	case *corev1.Node:
 		obj.Status.Images = nil
 	case *corev1.Pod:

@@ -2,6 +2,7 @@ package explain
 
 import (
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/steer"
 	"github.com/daemonplan/daemonplan/rollout"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
@@ -131,6 +132,9 @@ func policySentences(reason daemonset.Reason) (means, next string) {
 	case daemonset.InvalidPolicy:
 		return "The rollout policy of the DaemonSet is invalid, so no node starts to update.",
 			"Correct the policy. The events of the DaemonSet contain the error."
+	case daemonset.Reason(steer.UnknownPolicy):
+		return "The pod is outdated. The program that steers the DaemonSet chooses the next nodes, by a policy that the DaemonSet does not show.",
+			"The conditions of the DaemonSet show the phase. To see why each node waits, pass the policy with -policy."
 	case daemonset.PartitionReached:
 		return "The pod is outdated, and the rollout policy keeps the outdated pod on some nodes.",
 			"To update more nodes, lower the partition in the policy."

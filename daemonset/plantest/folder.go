@@ -11,7 +11,6 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
-	"github.com/daemonplan/daemonplan/rollout/policy"
 )
 
 const goldenSuffix = ".golden"
@@ -19,12 +18,12 @@ const goldenSuffix = ".golden"
 // GoldenFolder runs a subtest for each .yaml, .yml and .json file in a folder, but not in its subfolders. It reads
 // a.yaml as [Load] does, and compares the plans of all its DaemonSets with a.yaml.golden as [Golden] does.
 //
-// The plans are those of [steer.Preview]. Without Options.Policy, the policy is that in [policy.Annotation].
+// The plans are those of [steer.Preview]. Without Options.Policy, the policy is that of [steer.ProgramOptions].
 // The test fails if the folder has no fixture, or a golden file without a fixture. UPDATE_GOLDEN deletes no file.
 func GoldenFolder(t *testing.T, folder string, o daemonset.Options) {
 	t.Helper()
 	if o.Policy == nil {
-		o.Policy = policy.FromAnnotation(policy.Annotation)
+		o.Policy = steer.ProgramOptions().Policy
 	}
 	names, err := fixturesIn(folder)
 	if err != nil {

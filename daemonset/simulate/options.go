@@ -21,7 +21,7 @@ type Options struct {
 	Plan daemonset.Options // for every sync; the zero value plans as Kubernetes does
 
 	// Steer simulates a DaemonSet with the strategy OnDelete that package steer updates, whatever its strategy is.
-	// If steer.IsRequested is true for the DaemonSet, it is steered without this option.
+	// Without this option, the DaemonSet shows whether it is steered, and whether its policy applies; see steer.Assume.
 	Steer bool
 
 	// Limit is the longest simulated time. Zero or less means DefaultLimit.

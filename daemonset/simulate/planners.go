@@ -7,10 +7,13 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset/steer"
 )
 
-// forDaemonSet turns steering on if the DaemonSet asks for it. Options.Plan is then for the DaemonSet controller.
+// forDaemonSet applies what the DaemonSet shows of who follows its policy. Options.Plan is then for the DaemonSet controller.
 func (o Options) forDaemonSet(ds *appsv1.DaemonSet) Options {
 	o.Plan.NoNodeReports = false
-	if steer.IsRequested(ds) {
+	if !o.Steer && !o.Plan.Steer {
+		o.Plan, _ = steer.Assume(ds, o.Plan)
+	}
+	if steer.FollowerOf(ds) == steer.BySteering {
 		program := steer.OptionsFor(ds, o.Plan)
 		o.Steer, o.Plan.Policy, o.Plan.NoRecord = true, program.Plan.Policy, !program.Record
 	}

@@ -41,7 +41,7 @@ func Run(ctx context.Context, s daemonset.Snapshot, o Options) (Result, error) {
 	}
 	s.Pending = expectations.Pending{}
 	o = o.forDaemonSet(s.Objects.DaemonSet)
-	if o.Steer && s.Objects.DaemonSet != nil && !steer.IsRequested(s.Objects.DaemonSet) {
+	if o.Steer && s.Objects.DaemonSet != nil && steer.FollowerOf(s.Objects.DaemonSet) != steer.BySteering {
 		s.Objects.DaemonSet = steer.WithRollingUpdate(s.Objects.DaemonSet)
 	}
 	plan, err := daemonset.Compute(s, o.Plan)

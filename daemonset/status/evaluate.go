@@ -140,7 +140,7 @@ func (e *evaluation) readStatus() {
 		e.report.Until = e.snapshot.Pending.Deadline
 	}
 	strategy := e.ds.Spec.UpdateStrategy
-	if steer.IsRequested(e.ds) {
+	if steer.FollowerOf(e.ds) == steer.BySteering {
 		strategy = rollout.WithoutSurge(strategy)
 	}
 	budget, err := rollout.BudgetFor(strategy, e.report.Counts.Desired)

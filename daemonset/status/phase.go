@@ -71,7 +71,7 @@ func (e *evaluation) phase() Phase {
 
 // onDeletePhase returns the phase if only the deletes of outdated pods are missing. A user must not bypass steering.
 func (e *evaluation) onDeletePhase() Phase {
-	if steer.IsRequested(e.ds) {
+	if steer.FollowerOf(e.ds) == steer.BySteering {
 		return Waiting
 	}
 	return WaitingForDelete

@@ -8,6 +8,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
+	"github.com/daemonplan/daemonplan/daemonset/steer"
 )
 
 // Describe returns a report as text for people and golden files. Programs should read the fields. The text lists the
@@ -181,6 +182,9 @@ func (e *evaluation) warnings() []string {
 	var texts []string
 	if text := cmp.Or(inspect.GivenUp(e.plan.Rollout), e.givenUp); text != "" {
 		texts = append(texts, text)
+	}
+	if _, note := steer.Assume(e.ds, e.options.Plan); note != "" && e.plan.Rollout == nil && steer.FollowerOf(e.ds) == steer.ByNobody {
+		texts = append(texts, "no program follows the rollout policy")
 	}
 	for _, w := range e.plan.Warnings {
 		switch w.Reason {

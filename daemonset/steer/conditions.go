@@ -1,6 +1,8 @@
 package steer
 
 import (
+	"crypto/sha256"
+	"fmt"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -27,6 +29,21 @@ const ProgramAnnotation = "daemonplan.dev/steered-by"
 // IsSteered reports whether a program has steered the DaemonSet, and has not removed its conditions.
 func IsSteered(ds *appsv1.DaemonSet) bool { return condition.IsTrue(ds, Steered) }
 
+// SteeredBy returns the Options.Program that the condition Steered names. It returns false unless [IsSteered] is true.
+func SteeredBy(ds *appsv1.DaemonSet) (program string, ok bool) {
+	if !IsSteered(ds) {
+		return "", false
+	}
+	return condition.Of(ds, Steered).Message, true
+}
+
+// GateLabel returns the node label with which a gate in Go holds the nodes of the DaemonSet; see package clusterapi/steering.
+// It depends only on the namespace and the name, so a recreated DaemonSet releases the nodes of the old one.
+func GateLabel(ds *appsv1.DaemonSet) string {
+	sum := sha256.Sum256([]byte(ds.Namespace + "/" + ds.Name))
+	return fmt.Sprintf("gate.daemonplan.dev/%.52s-%x", ds.Name, sum[:5])
+}
+
 // HandBack returns the decision for a DaemonSet without a rollout policy: its conditions become false. Apply [CleanUp] first.
 func HandBack(ds *appsv1.DaemonSet, now time.Time) Decision {
 	text := condition.Text{
@@ -49,7 +66,7 @@ func HandBack(ds *appsv1.DaemonSet, now time.Time) Decision {
 
 // report adds the changed conditions, and an event if the phase or its message has changed.
 func (d *Decision) report(ds *appsv1.DaemonSet, o *Options, now time.Time) {
-	if d.Phase == OtherProgram && (ds.Annotations[ProgramAnnotation] != "" || condition.Of(ds, Stalled).Reason == string(OtherProgram)) {
+	if d.Phase == OtherProgram && (ds.Annotations[ProgramAnnotation] != "" || showsProblem(ds, OtherProgram)) {
 		return // the selected program reports its phase, or one of the two programs has reported the problem already
 	}
 	d.Conditions, d.Plan.Events = d.Plan.Rollout.Report(ds, now)

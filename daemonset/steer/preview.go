@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/condition"
@@ -12,7 +13,7 @@ import (
 )
 
 // IsRequested reports whether the DaemonSet asks to be steered: it has the update strategy OnDelete and policy.Annotation.
-// The result is false for nil.
+// The result is false for nil. A program with its own policy needs no annotation, so readers use [FollowerOf].
 func IsRequested(ds *appsv1.DaemonSet) bool {
 	if ds == nil {
 		return false
@@ -23,30 +24,58 @@ func IsRequested(ds *appsv1.DaemonSet) bool {
 
 // OptionsFor returns the options with which a program steers the DaemonSet, as far as the DaemonSet shows them.
 func OptionsFor(ds *appsv1.DaemonSet, o daemonset.Options) Options {
-	if o.Policy == nil {
-		o.Policy = policy.FromAnnotation(policy.Annotation)
-	}
-	return Options{Plan: o, Record: !o.NoRecord && condition.Of(ds, Recorded).Reason != noRecord}
+	return Options{Plan: withPolicy(o), Record: !o.NoRecord && condition.Of(ds, Recorded).Reason != noRecord}
 }
 
-// Preview returns what happens next to any DaemonSet, for people to read. If [IsRequested] is true, the plan combines the changes
-// of the DaemonSet controller and of a program that steers. Otherwise Preview is [daemonset.Compute].
+// Preview returns what happens next to any DaemonSet, for people to read. It plans with the options of [Assume]. If a program
+// steers, the plan combines its changes with those of the DaemonSet controller. If the policy of that program is unknown, the plan
+// has none of its changes, and the phase and the message come from the conditions.
 func Preview(s daemonset.Snapshot, o daemonset.Options) (daemonset.Plan, error) {
+	ds := s.Objects.DaemonSet
+	hidden := hidesPolicy(ds, o)
+	o, _ = Assume(ds, o)
 	o.NoNodeReports = false
 	plan, err := daemonset.Compute(s, o)
-	if err != nil || plan.Reason != "" || !IsRequested(s.Objects.DaemonSet) {
+	if err != nil || plan.Reason != "" {
 		return plan, err
 	}
-	steering, err := daemonset.Compute(s, OptionsFor(s.Objects.DaemonSet, o).PlanOptions())
+	if FollowerOf(ds) != BySteering {
+		if plan.Rollout == nil && ds.Spec.UpdateStrategy.Type != appsv1.OnDeleteDaemonSetStrategyType && showsProblem(ds, NotOnDelete) {
+			plan.Rollout = &daemonset.Rollout{}
+			showProblem(plan.Rollout, ds)
+		}
+		return plan, nil
+	}
+	steering, err := previewSteering(s, OptionsFor(ds, o).PlanOptions(), hidden)
 	if err != nil {
 		return daemonset.Plan{}, err
 	}
-	if stalled := condition.Of(s.Objects.DaemonSet, Stalled); stalled.Reason == string(OtherProgram) && steering.Rollout != nil {
-		r := steering.Rollout
-		r.Phase, r.Stalled, r.Message, steering.Deletes = rollout.Phase(OtherProgram), true, stalled.Message, nil
-		steering.Pulls, steering.Requests, steering.Updates = nil, nil, nil
-	}
 	return Combine(plan, steering), nil
+}
+
+// previewSteering returns the plan of the program that steers, as far as it is known.
+func previewSteering(s daemonset.Snapshot, o daemonset.Options, hidden bool) (daemonset.Plan, error) { //nolint:revive // see hidesPolicy
+	ds := s.Objects.DaemonSet
+	label, read := GateLabel(ds), o.Policy
+	if slices.ContainsFunc(s.Objects.Nodes, func(n *corev1.Node) bool { return n != nil && n.Labels[label] != "" }) {
+		o.Policy = func(ds *appsv1.DaemonSet) (rollout.Policy, error) {
+			p, err := read(ds)
+			return rollout.All(p, policy.Gate(label)), err
+		}
+	}
+	plan, err := daemonset.Compute(s, o)
+	switch {
+	case plan.Rollout == nil:
+		return plan, err
+	case showsProblem(ds, OtherProgram):
+		showProblem(plan.Rollout, ds)
+	case hidden:
+		showReport(&plan, &s.Objects)
+	default:
+		return plan, nil
+	}
+	plan.Deletes, plan.Pulls, plan.Requests, plan.Updates = nil, nil, nil, nil
+	return plan, nil
 }
 
 // Combine returns the changes of the DaemonSet controller and of steering in one plan, for previews and simulations. Both plans

@@ -2,6 +2,8 @@
 // outdated pods are deleted next. The DaemonSet has the update strategy OnDelete, and the controller creates the replacements.
 // With prePull, gate or inPlace, the plan of a decision also has Pulls, Requests and Updates.
 //
+// This package only decides. To steer a cluster, use package clusterapi/steering, which also knows the order of the writes.
+//
 // Rollout policies work as in package daemonset, with three exceptions:
 //
 //   - New and repaired nodes get the new template at once, even while the update waits. keepStable makes a policy invalid.
@@ -21,7 +23,7 @@ import (
 
 // Options configures Next.
 type Options struct {
-	Plan daemonset.Options // Plan.Policy returns the rollout policy
+	Plan daemonset.Options // Plan.Policy returns the rollout policy; nil means that in policy.Annotation
 	// Program is the name of the calling program, for example the namespace and name of its lease. Two programs with
 	// different names do not update the same DaemonSet. If the name is empty, Next does not check this.
 	Program string
@@ -30,10 +32,18 @@ type Options struct {
 	Record bool
 }
 
-// PlanOptions returns the options for the plans that [Decide] takes.
+// PlanOptions returns the options for the plans that [Decide] takes. Such a plan must not be applied as it is, because it also has
+// the writes of the DaemonSet controller.
 func (o Options) PlanOptions() daemonset.Options {
 	o.Plan.Steer, o.Plan.NoRecord, o.Plan.NoNodeReports = true, !o.Record, false
-	return o.Plan
+	return withPolicy(o.Plan)
+}
+
+func withPolicy(o daemonset.Options) daemonset.Options {
+	if o.Policy == nil {
+		o.Policy = ProgramOptions().Policy
+	}
+	return o
 }
 
 // Decision is what to do next.

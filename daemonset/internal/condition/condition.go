@@ -2,6 +2,7 @@
 package condition
 
 import (
+	"fmt"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -29,6 +30,14 @@ func Of(ds *appsv1.DaemonSet, t appsv1.DaemonSetConditionType) appsv1.DaemonSetC
 // IsTrue reports whether the DaemonSet has the condition with the status True.
 func IsTrue(ds *appsv1.DaemonSet, t appsv1.DaemonSetConditionType) bool {
 	return Of(ds, t).Status == corev1.ConditionTrue
+}
+
+// Steerer names the program that steers the DaemonSet, for people.
+func Steerer(ds *appsv1.DaemonSet) string {
+	if name := Of(ds, Steered).Message; name != "" {
+		return fmt.Sprintf("the program %.200q", name)
+	}
+	return "the program that steers"
 }
 
 // IsSet reports whether the DaemonSet has this condition, with any time.

@@ -12,7 +12,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/clusterapi"
 	"github.com/daemonplan/daemonplan/clusterapi/clientgo"
-	"github.com/daemonplan/daemonplan/rollout/policy"
+	"github.com/daemonplan/daemonplan/daemonset/steer"
 	"k8s.io/apimachinery/pkg/util/validation"
 )
 
@@ -99,9 +99,7 @@ func (o *options) config(p *Program, log io.Writer) clientgo.Config {
 	for _, warning := range o.warnings {
 		cfg.Logger.Warn("deprecated flag", "advice", warning)
 	}
-	// The API server accepts the operators Gt and Lt only if the cluster has enabled them.
-	cfg.Driver.Options.Placement.ComparisonTolerations = true
-	cfg.Driver.Options.Policy = policy.FromAnnotation(policy.Annotation)
+	cfg.Driver.Options = steer.ProgramOptions()
 	if o.leaderElect && !cfg.Driver.DryRun {
 		leader := o.leader
 		leader.Name = cmp.Or(leader.Name, p.Name)

@@ -3,7 +3,9 @@ package plugin
 import (
 	"context"
 
+	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/spf13/cobra"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 )
@@ -27,7 +29,7 @@ func (r *reader) dump(ctx context.Context) error {
 			return err
 		}
 		for _, item := range list.Items {
-			item.SetManagedFields(nil)
+			item.SetManagedFields(statusManagers(&item))
 			all.Items = append(all.Items, item)
 		}
 	}
@@ -37,4 +39,17 @@ func (r *reader) dump(ctx context.Context) error {
 	}
 	r.warnf("templates and pods, also those of other namespaces, can contain secrets; read the dump before you share it")
 	return printer.PrintObj(all, r.Out)
+}
+
+// statusManagers returns who writes the status of a DaemonSet, because that shows who follows its policy. It is nil for other kinds.
+func statusManagers(item *unstructured.Unstructured) (managers []metav1.ManagedFieldsEntry) {
+	if item.GetKind() != string(daemonset.DaemonSetKind) {
+		return nil
+	}
+	for _, m := range item.GetManagedFields() {
+		if m.FieldsType, m.FieldsV1 = "", nil; m.Subresource == "status" {
+			managers = append(managers, m)
+		}
+	}
+	return managers
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/dump"
+	"github.com/daemonplan/daemonplan/daemonset/steer"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -139,7 +140,7 @@ func (l *listing) readSelectedPods(ctx context.Context) error {
 		if err := l.list(ctx, "pods", options, ds.Namespace); err != nil {
 			return err
 		}
-		if metav1.HasAnnotation(ds.Objects.DaemonSet.ObjectMeta, policy.Annotation) { // the selector matches no pull pods
+		if obj := ds.Objects.DaemonSet; metav1.HasAnnotation(obj.ObjectMeta, policy.Annotation) || steer.IsSteered(obj) { // the selector matches no pull pods
 			options.LabelSelector = daemonset.PullLabel + "=" + string(ds.Objects.DaemonSet.UID)
 			if err := l.list(ctx, "pods", options, ds.Namespace); err != nil {
 				return err

@@ -8,6 +8,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset/control"
 	"github.com/daemonplan/daemonplan/daemonset/status"
+	"github.com/daemonplan/daemonplan/daemonset/steer"
 	"github.com/daemonplan/daemonplan/daemonset/summary"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 	appsv1 "k8s.io/api/apps/v1"
@@ -15,6 +16,9 @@ import (
 
 // progress returns the details of a DaemonSet. Its next step names the commands of the plugin.
 func (s *statusReader) progress(report status.Report, ds *appsv1.DaemonSet) string {
+	if _, note := steer.Assume(ds, steer.ProgramOptions()); note != "" {
+		s.noteOnce(ds.Namespace + "/" + ds.Name + ": " + note)
+	}
 	if report.Rollout != nil {
 		rollout := *report.Rollout
 		replace := func(pattern, command, args string) {

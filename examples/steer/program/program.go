@@ -1,15 +1,18 @@
-// Package program connects package steer to a cluster.
+// Package program runs package steering for the DaemonSets that have a rollout policy in their annotations.
 package program
 
 import (
-	"github.com/daemonplan/daemonplan/clusterapi"
+	"context"
+
 	"github.com/daemonplan/daemonplan/clusterapi/clientgo"
+	"github.com/daemonplan/daemonplan/clusterapi/steering"
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
 	"github.com/daemonplan/daemonplan/examples/controller/command"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 	"github.com/prometheus/client_golang/prometheus"
 	appsv1 "k8s.io/api/apps/v1"
+	"k8s.io/apimachinery/pkg/types"
 )
 
 // New returns the program.
@@ -27,40 +30,37 @@ The program deletes outdated pods, and kube-controller-manager creates their rep
 	}
 }
 
-// steerer implements clusterapi.Syncer.
+// steerer configures steering, and shows its results.
 type steerer struct {
 	options steer.Options
-	dryRun  bool
-	api     *clientgo.API
-	driver  *clusterapi.Driver
 	phases  *prometheus.GaugeVec
-
-	permissions permissions
 }
 
 func (s *steerer) configure(cfg *clientgo.Config) {
-	s.options = steer.Options{Plan: cfg.Driver.Options, Program: cfg.Name, Record: true}
-	cfg.Driver.Options, s.permissions.client = s.options.PlanOptions(), cfg.Client
+	s.options = steer.Options{Plan: cfg.Driver.Options, Program: cfg.Name}
 	switch {
 	case cfg.Driver.DryRun:
 		s.options.Program = "" // another program can steer the DaemonSets at the same time
 	case cfg.Leader != nil:
 		s.options.Program = cfg.Leader.Namespace + "/" + cfg.Leader.Name
 	}
-	s.dryRun, s.api = cfg.Driver.DryRun, &clientgo.API{Client: cfg.Client}
-	cfg.Driver.Select, cfg.Driver.NoPodEvents = selects, true
+	cfg.Driver.Select, cfg.Driver.NoPodEvents = hasPolicy, true
 	cfg.Driver.PermissionHint = "If a permission is missing, apply the role daemonplan-steer-methods: examples/steer/manifests/optional/methods.yaml"
 	cfg.Collectors = append(cfg.Collectors, s.phases)
-	cfg.WrapSyncer = func(d *clusterapi.Driver) clusterapi.Syncer {
-		s.driver = d
-		return s
-	}
+	options := steering.Options{Program: s.options.Program, Report: s.showPhase}
+	cfg.WrapSyncer, _ = steering.Configure(&cfg.Driver, &clientgo.API{Client: cfg.Client}, options) // Select is set, and Owner is not
 }
 
-// selects reports whether the program steers the DaemonSet, or must still remove its conditions. An empty policy selects the
-// DaemonSet, too.
-func selects(ds *appsv1.DaemonSet) bool { return hasPolicy(ds) || steer.IsSteered(ds) }
+// showPhase sets the metric, or removes it.
+func (s *steerer) showPhase(_ context.Context, key types.NamespacedName, progress *daemonset.Rollout) error {
+	s.phases.DeletePartialMatch(prometheus.Labels{"namespace": key.Namespace, "name": key.Name})
+	if progress != nil {
+		s.phases.WithLabelValues(key.Namespace, key.Name, string(progress.Phase)).Set(1)
+	}
+	return nil
+}
 
+// hasPolicy is also true for an empty policy.
 func hasPolicy(ds *appsv1.DaemonSet) bool {
 	_, ok := ds.Annotations[policy.Annotation]
 	return ok
@@ -70,7 +70,10 @@ func hasPolicy(ds *appsv1.DaemonSet) bool {
 func (s *steerer) plan(snapshot daemonset.Snapshot, _ daemonset.Options) (daemonset.Plan, error) {
 	ds, options := snapshot.Objects.DaemonSet, s.options
 	if !hasPolicy(ds) {
-		return handBack(snapshot).Plan, nil
+		if plan := steer.CleanUp(snapshot.Objects); !plan.Empty() {
+			return plan, nil
+		}
+		return steer.HandBack(ds, snapshot.Now).Plan, nil
 	}
 	options.Record = steer.OptionsFor(ds, options.Plan).Record
 	next, err := steer.Next(snapshot, options)

@@ -123,6 +123,7 @@ func (r *run) compare(c comparison, maxNames int) {
 	var fit diff.Fit
 	after, err := daemonset.Snapshot{Objects: c.after, Now: r.now}, c.err
 	if err == nil {
+		r.noteFollower(c.name, c.after.DaemonSet)
 		report, err = diff.Snapshots(daemonset.Snapshot{Objects: c.before, Now: r.now}, after, r.options())
 	}
 	if err == nil && !report.Empty() {

@@ -10,9 +10,8 @@ import (
 	"time"
 
 	"github.com/daemonplan/daemonplan/daemonset"
-	"github.com/daemonplan/daemonplan/placement"
+	"github.com/daemonplan/daemonplan/daemonset/steer"
 	"github.com/daemonplan/daemonplan/rollout"
-	"github.com/daemonplan/daemonplan/rollout/policy"
 	appsv1 "k8s.io/api/apps/v1"
 	"k8s.io/apimachinery/pkg/util/validation"
 )
@@ -56,7 +55,7 @@ type flags struct {
 func newFlags(now func() time.Time) *flags {
 	f := &flags{
 		FlagSet: flag.NewFlagSet("dsplan", flag.ContinueOnError), outputs: []string{textOutput, jsonOutput, yamlOutput},
-		given: map[string]string{}, now: now(), policy: policy.FromAnnotation(policy.Annotation),
+		given: map[string]string{}, now: now(), policy: steer.ProgramOptions().Policy,
 	}
 	f.StringVar(&f.output, "o", textOutput, "")
 	f.BoolVar(&f.allNamespaces, "A", false, "")
@@ -129,8 +128,9 @@ func requireSingle(files ...string) error {
 }
 
 func (f *flags) options() daemonset.Options {
-	// The API server accepts the operators Gt and Lt only if the cluster has enabled them.
-	return daemonset.Options{Burst: f.burst, Policy: f.policy, Placement: placement.Options{ComparisonTolerations: true}}
+	o := steer.ProgramOptions()
+	o.Burst, o.Policy = f.burst, f.policy
+	return o
 }
 
 func isDaemonSetName(text string) bool {

@@ -109,6 +109,7 @@ func (r *run) planEach(daemonSets []dump.DaemonSet, origin string, v view) {
 		p := planned{name: nameOf(ds), snapshot: daemonset.Snapshot{Objects: ds.Objects, Now: r.now}, err: ds.Err}
 		r.show("planning " + p.name)
 		if p.err == nil {
+			r.noteFollower(p.name, ds.Objects.DaemonSet)
 			p.plan, p.err = steer.Preview(p.snapshot, r.options())
 		}
 		if p.err != nil {

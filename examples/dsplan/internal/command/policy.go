@@ -5,11 +5,21 @@ import (
 	"io"
 	"regexp"
 
+	appsv1 "k8s.io/api/apps/v1"
+
+	"github.com/daemonplan/daemonplan/daemonset/steer"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
 
 // maxPolicyFile ends the reading of a wrong or endless file.
 const maxPolicyFile = 1 << 20
+
+// noteFollower says if the answer for a DaemonSet ignores its rollout policy, or guesses who follows it.
+func (r *run) noteFollower(name string, ds *appsv1.DaemonSet) {
+	if _, note := steer.Assume(ds, r.options()); note != "" {
+		r.warn(oneLine(name + ": " + note))
+	}
+}
 
 // readPolicy reads the file of the flag -policy.
 func (r *run) readPolicy(in io.Reader) error {

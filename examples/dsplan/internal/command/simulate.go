@@ -85,6 +85,7 @@ func (s *simulation) simulate(ctx context.Context, ds dump.DaemonSet) {
 	name, err := nameOf(ds), ds.Err
 	var result simulate.Result
 	if err == nil {
+		s.noteFollower(name, ds.Objects.DaemonSet)
 		s.show("simulating " + name)
 		result, err = simulate.Run(ctx, daemonset.Snapshot{Objects: ds.Objects, Now: s.now}, s.options)
 	}
@@ -121,7 +122,7 @@ func (s *simulation) ignoredFaults(ds dump.DaemonSet) []string {
 func (s *simulation) conclusion(r simulate.Result) string {
 	ds, m := r.Final.Objects.DaemonSet, &r.Model
 	policy, err := s.options.Plan.Policy(ds)
-	hasPolicy := err != nil || !policy.IsZero() || steer.IsRequested(ds)
+	hasPolicy := err != nil || !policy.IsZero() || steer.FollowerOf(ds) == steer.BySteering
 	if !hasPolicy && m.NodeLossRate+m.NodeNotReadyRate == 0 && m.Joins+m.Leaves == 0 && m.RemoveAfter == 0 {
 		return ""
 	}

@@ -81,7 +81,7 @@ func (s *simulation) merge(live dump.DaemonSet, manifest *dump.DaemonSet) (err e
 	if len(merged.Assumed) > 0 {
 		s.warn(nameOf(live) + ": " + strings.TrimSpace(describeAssumed(merged.Assumed)))
 	}
-	if err == nil && steer.IsRequested(live.Objects.DaemonSet) && !steer.IsRequested(merged.DaemonSet) {
+	if err == nil && steer.FollowerOf(live.Objects.DaemonSet) == steer.BySteering && steer.FollowerOf(merged.DaemonSet) != steer.BySteering {
 		s.warn(nameOf(live) + ": the manifest ends steering, so kube-controller-manager updates the pods without the rollout policy")
 		delete(merged.DaemonSet.Annotations, policy.Annotation)
 		delete(merged.DaemonSet.Annotations, policy.PausedAnnotation)

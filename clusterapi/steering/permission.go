@@ -1,4 +1,4 @@
-package program
+package steering
 
 import (
 	"context"
@@ -6,14 +6,12 @@ import (
 	"sync"
 	"time"
 
-	"github.com/daemonplan/daemonplan/daemonset/steer"
 	appsv1 "k8s.io/api/apps/v1"
-	authorizationv1 "k8s.io/api/authorization/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/client-go/kubernetes"
+
+	"github.com/daemonplan/daemonplan/daemonset/steer"
 )
 
 const (
@@ -24,7 +22,7 @@ const (
 // permissions knows for which DaemonSets the program may write the record of a rollout. A refused write is no proof, because
 // a webhook can refuse it too. The update must then stop, and not continue with fewer promises.
 type permissions struct {
-	client kubernetes.Interface
+	client Client
 	known  sync.Map // the permission by the key of the DaemonSet
 }
 
@@ -45,7 +43,9 @@ func (p *permissions) mayRecord(ctx context.Context, ds *appsv1.DaemonSet, now t
 	if last.allowed || last.generation == ds.Generation && now.Sub(last.reviewed) < reviewInterval {
 		return last.allowed
 	}
-	allowed, err := p.review(ctx, ds.Namespace)
+	ctx, cancel := context.WithTimeout(ctx, reviewTimeout)
+	defer cancel()
+	allowed, err := p.client.MayUpdateRevisions(ctx, ds.Namespace)
 	switch {
 	case apierrors.IsForbidden(err): // only a write can tell
 		allowed = !last.refused
@@ -56,18 +56,6 @@ func (p *permissions) mayRecord(ctx context.Context, ds *appsv1.DaemonSet, now t
 	}
 	p.known.Store(key, permission{allowed: allowed, generation: ds.Generation, reviewed: now})
 	return allowed
-}
-
-// review asks the API server. By default, every authenticated user may do that.
-func (p *permissions) review(ctx context.Context, namespace string) (bool, error) {
-	ctx, cancel := context.WithTimeout(ctx, reviewTimeout)
-	defer cancel()
-	review, err := p.client.AuthorizationV1().SelfSubjectAccessReviews().Create(ctx, &authorizationv1.SelfSubjectAccessReview{
-		Spec: authorizationv1.SelfSubjectAccessReviewSpec{ResourceAttributes: &authorizationv1.ResourceAttributes{
-			Namespace: namespace, Verb: "update", Group: appsv1.GroupName, Resource: "controllerrevisions",
-		}},
-	}, metav1.CreateOptions{})
-	return err == nil && review.Status.Allowed, err
 }
 
 // refused makes the next sync review the permission.

@@ -1,0 +1,142 @@
+package steering
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/daemonplan/daemonplan/clusterapi"
+	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/steer"
+)
+
+// syncer implements clusterapi.Syncer.
+type syncer struct {
+	Options
+	client      Client
+	driver      *clusterapi.Driver
+	plan        daemonset.Options
+	steers      func(*appsv1.DaemonSet) bool
+	dryRun      bool
+	permissions permissions
+}
+
+// decision is what one sync does.
+type decision struct {
+	steer.Decision
+	gate []gateNode
+}
+
+// Sync writes the record, then the conditions, and then deletes pods and publishes the event of a new phase. If both the
+// record and the conditions change, this takes two syncs. After a failure, the event can be missing, but a retry does not repeat it.
+// The gate and the report come last, so that neither delays the other writes.
+func (s *syncer) Sync(ctx context.Context, key types.NamespacedName) (clusterapi.Result, error) {
+	var (
+		observed   *clusterapi.Observation
+		next       decision
+		onlyRecord bool
+	)
+	result, err := s.driver.SyncWith(ctx, key, func(o *clusterapi.Observation) (_ daemonset.Plan, err error) {
+		observed = o
+		if next, err = s.decide(ctx, o); err != nil {
+			return daemonset.Plan{}, err
+		}
+		plan := next.Plan
+		if onlyRecord = len(plan.Revisions) > 0 && len(next.Conditions) > 0 && !s.dryRun; onlyRecord {
+			// The event of the revision usually triggers the second sync earlier.
+			return daemonset.Plan{DaemonSetRef: plan.DaemonSetRef, Revisions: plan.Revisions, Rollout: plan.Rollout, NextChange: o.Now().Add(time.Second)}, nil
+		}
+		return plan, s.writeConditions(ctx, o, next.Conditions)
+	})
+	var failed *clusterapi.ApplyError
+	switch {
+	case result.NotFound:
+		s.permissions.forget(key)
+	case errors.As(err, &failed) && failed.Verb == clusterapi.UpdateRevision:
+		if apierrors.IsForbidden(failed) {
+			s.permissions.refused(key)
+		}
+		return result, errors.Join(err, s.writeConditions(ctx, observed, withoutPhase(observed.DaemonSet(), next.Conditions)))
+	case observed == nil, onlyRecord:
+		return result, err
+	}
+	if len(next.gate) > 0 && (result.RequeueAfter == 0 || result.RequeueAfter > gateInterval) {
+		result.RequeueAfter = gateInterval
+	}
+	return result, errors.Join(err, s.runGate(ctx, next.gate), s.report(ctx, key, next.Plan.Rollout))
+}
+
+// decide plans with the Planner of the Driver, which evaluates only the nodes that have changed.
+func (s *syncer) decide(ctx context.Context, o *clusterapi.Observation) (decision, error) {
+	options, makePlan := steer.Options{Plan: s.plan, Program: s.Program}, s.driver.PlanWithoutRecord
+	if options.Record = !s.plan.NoRecord && s.permissions.mayRecord(ctx, o.DaemonSet(), o.Now()); options.Record {
+		makePlan = s.driver.Plan
+	}
+	plan, err := makePlan(o)
+	ds := o.DaemonSet() // only now, because the plan can be for a newer version of the DaemonSet
+	if !s.steers(ds) {
+		return s.handBack(o.Snapshot()), nil
+	}
+	if err != nil {
+		return decision{}, err
+	}
+	if review := o.Now().Add(reviewInterval); !options.Record && (plan.NextChange.IsZero() || review.Before(plan.NextChange)) {
+		plan.NextChange = review // no event reports a new permission
+	}
+	next := decision{Decision: steer.Decide(ds, plan, o.Now(), options)}
+	if s.Gate != nil && next.Phase != steer.OtherProgram {
+		next.gate = s.gateNodes(o.Snapshot(), &next.Plan)
+	}
+	return next, nil
+}
+
+// handBack changes the conditions last, because the program then no longer selects the DaemonSet.
+func (s *syncer) handBack(snapshot daemonset.Snapshot) decision {
+	next := decision{Decision: steer.Decision{Plan: steer.CleanUp(snapshot.Objects)}}
+	if s.Gate != nil {
+		next.gate = s.gateNodes(snapshot, &next.Plan)
+	}
+	if next.Plan.Empty() && len(next.gate) == 0 {
+		next.Decision = steer.HandBack(snapshot.Objects.DaemonSet, snapshot.Now)
+	}
+	return next
+}
+
+// withoutPhase returns what to write instead of the conditions if the record is not stored: RolledOut must not stay true.
+func withoutPhase(ds *appsv1.DaemonSet, conditions []appsv1.DaemonSetCondition) []appsv1.DaemonSetCondition {
+	rolledOut := func(status corev1.ConditionStatus) func(appsv1.DaemonSetCondition) bool {
+		return func(c appsv1.DaemonSetCondition) bool { return c.Type == daemonset.RolledOut && c.Status == status }
+	}
+	i := slices.IndexFunc(conditions, rolledOut(corev1.ConditionFalse))
+	if i < 0 || !slices.ContainsFunc(ds.Status.Conditions, rolledOut(corev1.ConditionTrue)) {
+		return nil
+	}
+	c := conditions[i]
+	c.Reason, c.Message = clusterapi.FailedRecord, "The update is not complete, and its record is not stored yet."
+	return []appsv1.DaemonSetCondition{c}
+}
+
+func (s *syncer) writeConditions(ctx context.Context, o *clusterapi.Observation, conditions []appsv1.DaemonSetCondition) error {
+	if len(conditions) == 0 || s.dryRun {
+		return nil
+	}
+	ds := o.DaemonSet()
+	stored, err := s.client.PatchConditions(ctx, daemonset.Ref{Namespace: ds.Namespace, Name: ds.Name, UID: ds.UID}, conditions)
+	if err == nil {
+		o.ExpectUpdate(stored)
+	}
+	return err
+}
+
+func (s *syncer) report(ctx context.Context, key types.NamespacedName, progress *daemonset.Rollout) error {
+	if s.Report == nil {
+		return nil
+	}
+	return s.Report(ctx, key, progress)
+}
