@@ -116,11 +116,12 @@ func HandBack(s daemonset.Snapshot) (Change, error) {
 		return Change{}, errNoDaemonSet
 	}
 	ds := s.Objects.DaemonSet
-	if hasOwnPolicy(ds) {
-		return newChange(ds, "There is no rollout policy to remove. The DaemonSet is steered by "+condition.Steerer(ds)+", so end the steering there."), nil
-	}
 	if !metav1.HasAnnotation(ds.ObjectMeta, policy.Annotation) {
-		return newChange(ds, fmt.Sprintf("There is no rollout policy. The update strategy stays %s.", ds.Spec.UpdateStrategy.Type)), nil
+		c := newChange(ds, fmt.Sprintf("There is no rollout policy. The update strategy stays %s.", ds.Spec.UpdateStrategy.Type))
+		if hasOwnPolicy(ds) {
+			c.Message = "The DaemonSet has no rollout policy to remove, and stays OnDelete. Only " + condition.Steerer(ds) + " can hand it back."
+		}
+		return c, nil
 	}
 	c := newChange(ds, "The rollout policy is removed, and the update strategy is RollingUpdate.")
 	c.setStrategy(appsv1.RollingUpdateDaemonSetStrategyType)

@@ -103,7 +103,7 @@ func Assume(ds *appsv1.DaemonSet, o daemonset.Options) (_ daemonset.Options, not
 		o.Policy = nil
 		note = "no program follows the rollout policy or a pause, because steering needs the update strategy OnDelete"
 	default:
-		note = "assuming that the DaemonSet controller follows the rollout policy; kube-controller-manager would update all nodes"
+		note = "the DaemonSet controller is taken to follow the rollout policy, although kube-controller-manager would ignore it"
 	}
 	return o, note
 }

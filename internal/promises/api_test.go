@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -134,6 +135,24 @@ func (a api) UpdateStatus(_ context.Context, ds *appsv1.DaemonSet) (*appsv1.Daem
 		return nil, err
 	}
 	return a.putStatus(ds.Status), nil
+}
+
+func (a api) PatchConditions(_ context.Context, _ daemonset.Ref, conditions []appsv1.DaemonSetCondition) (*appsv1.DaemonSet, error) {
+	if err := a.admit(true); err != nil {
+		return nil, err
+	}
+	status := a.spec.object.Status
+	status.Conditions = append(filter(status.Conditions, func(old appsv1.DaemonSetCondition) bool {
+		return !slices.ContainsFunc(conditions, func(c appsv1.DaemonSetCondition) bool { return c.Type == old.Type })
+	}), conditions...)
+	a.wroteConditions = true
+	return a.putStatus(status), nil
+}
+
+func (a api) MayUpdateRevisions(context.Context, string) (bool, error) { return !a.noRecord, nil }
+
+func (api) PatchNode(context.Context, daemonset.Ref, []byte) error {
+	return errors.New("the gate is another program")
 }
 
 func (api) RecordEvent(context.Context, daemonset.Ref, daemonset.Event) {}

@@ -123,7 +123,6 @@ func (r *run) compare(c comparison, maxNames int) {
 	var fit diff.Fit
 	after, err := daemonset.Snapshot{Objects: c.after, Now: r.now}, c.err
 	if err == nil {
-		r.noteFollower(c.name, c.after.DaemonSet)
 		report, err = diff.Snapshots(daemonset.Snapshot{Objects: c.before, Now: r.now}, after, r.options())
 	}
 	if err == nil && !report.Empty() {
@@ -132,7 +131,7 @@ func (r *run) compare(c comparison, maxNames int) {
 	if err != nil {
 		r.exit = exitFailed
 	}
-	switch {
+	switch note := r.followerNote(c.name, c.after.DaemonSet); {
 	case err != nil && r.output == jsonOutput:
 		r.printJSON(diffJSON{DaemonSet: c.name, Counts: []diff.Count{}, Error: shorten(err)})
 	case err != nil:
@@ -140,7 +139,7 @@ func (r *run) compare(c comparison, maxNames int) {
 	case r.output == jsonOutput:
 		r.printJSON(diffJSON{DaemonSet: c.name, Counts: append([]diff.Count{}, report.Counts()...), Report: &report, Fit: fit, Assumed: c.assumed})
 	default:
-		r.printText(c.name, diff.Describe(report, maxNames)+diff.DescribeFit(fit, maxNames)+describeAssumed(c.assumed))
+		r.printText(c.name, diff.Describe(report, maxNames)+diff.DescribeFit(fit, maxNames)+describeAssumed(c.assumed)+note)
 	}
 }
 

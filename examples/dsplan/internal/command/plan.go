@@ -109,21 +109,21 @@ func (r *run) planEach(daemonSets []dump.DaemonSet, origin string, v view) {
 		p := planned{name: nameOf(ds), snapshot: daemonset.Snapshot{Objects: ds.Objects, Now: r.now}, err: ds.Err}
 		r.show("planning " + p.name)
 		if p.err == nil {
-			r.noteFollower(p.name, ds.Objects.DaemonSet)
 			p.plan, p.err = steer.Preview(p.snapshot, r.options())
 		}
 		if p.err != nil {
 			r.exit = exitFailed
 		}
-		switch {
+		switch note := r.followerNote(p.name, ds.Objects.DaemonSet); {
 		case r.output == jsonOutput:
 			r.printJSON(v.json(p))
 		case p.err != nil:
 			r.printText(p.name+origin, "error: "+shorten(p.err)+"\n")
 		case r.output == summaryOutput:
 			r.printSummary(p.name+origin, p.plan)
+			say(r.out, note)
 		default:
-			r.printText(p.name+origin, v.text(p))
+			r.printText(p.name+origin, v.text(p)+note)
 		}
 	}
 }

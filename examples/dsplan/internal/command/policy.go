@@ -14,11 +14,20 @@ import (
 // maxPolicyFile ends the reading of a wrong or endless file.
 const maxPolicyFile = 1 << 20
 
-// noteFollower says if the answer for a DaemonSet ignores its rollout policy, or guesses who follows it.
-func (r *run) noteFollower(name string, ds *appsv1.DaemonSet) {
-	if _, note := steer.Assume(ds, r.options()); note != "" {
+// followerNote returns a line if the answer for a DaemonSet ignores its rollout policy, or guesses who follows it. If the output is
+// for programs, it prints the note as a warning instead.
+func (r *run) followerNote(name string, ds *appsv1.DaemonSet) string {
+	_, note := steer.Assume(ds, r.options())
+	switch {
+	case note == "":
+	case r.output == jsonOutput, r.output == htmlOutput:
 		r.warn(oneLine(name + ": " + note))
+	case steer.FollowerOf(ds) == steer.ByUnknown:
+		return "assumed: " + note + "\n"
+	default:
+		return "note: " + oneLine(note) + "\n"
 	}
+	return ""
 }
 
 // readPolicy reads the file of the flag -policy.

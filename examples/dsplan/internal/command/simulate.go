@@ -85,7 +85,6 @@ func (s *simulation) simulate(ctx context.Context, ds dump.DaemonSet) {
 	name, err := nameOf(ds), ds.Err
 	var result simulate.Result
 	if err == nil {
-		s.noteFollower(name, ds.Objects.DaemonSet)
 		s.show("simulating " + name)
 		result, err = simulate.Run(ctx, daemonset.Snapshot{Objects: ds.Objects, Now: s.now}, s.options)
 	}
@@ -97,13 +96,13 @@ func (s *simulation) simulate(ctx context.Context, ds dump.DaemonSet) {
 		s.exit = exitFailed
 	}
 	result.Capacity.Notes = append(s.ignoredFaults(ds), result.Capacity.Notes...)
-	switch s.output {
+	switch note := s.followerNote(name, ds.Objects.DaemonSet); s.output {
 	case htmlOutput:
 		s.pages = append(s.pages, result)
 	case jsonOutput:
 		s.printJSON(simulationJSON{DaemonSet: name, Result: result, Capacity: result.Capacity})
 	default:
-		s.printText(name, simulate.Report(result)+s.conclusion(result)+timeline(result))
+		s.printText(name, simulate.Report(result)+s.conclusion(result)+note+timeline(result))
 	}
 }
 
