@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/internal/deepcopy"
 )
 
 // Phase says whether a DaemonSet is complete.
@@ -96,11 +97,17 @@ const (
 
 // Problem is the diagnosis of a pod, or a missing pod, that prevents its node from being complete.
 type Problem struct {
-	Node     string    `json:"node"`          // empty if the pod has no node
-	Pod      string    `json:"pod,omitempty"` // empty if the node has no pod
-	Cause    Cause     `json:"cause"`
-	Text     string    `json:"text,omitempty"`  // details from the pod or node
-	Since    time.Time `json:"since,omitzero"`  // zero if the time is unknown
+	Node  string `json:"node"`          // empty if the pod has no node
+	Pod   string `json:"pod,omitempty"` // empty if the node has no pod
+	Cause Cause  `json:"cause"`
+	Text  string `json:"text,omitempty"` // details from the pod or node
+	// +kubebuilder:validation:Schemaless
+	// +kubebuilder:validation:Type=string
+	// +kubebuilder:validation:Format=date-time
+	Since time.Time `json:"since,omitzero"` // zero if the time is unknown
+	// +kubebuilder:validation:Schemaless
+	// +kubebuilder:validation:Type=string
+	// +kubebuilder:validation:Format=date-time
 	Until    time.Time `json:"until,omitzero"`  // the deadline; zero if the problem is overdue from the start
 	Overdue  bool      `json:"over"`            // the deadline has passed
 	WasReady bool      `json:"again,omitempty"` // the pod was ready before, so the problem is not its start
@@ -111,6 +118,12 @@ type Problem struct {
 	Evidence  string `json:"evidence,omitempty"`  // what objects and events show besides Text, one item per line
 	Next      string `json:"next,omitempty"`      // what the user can do; empty while the pod starts or stops normally
 }
+
+// DeepCopyInto overwrites out with a copy, so that a Problem can be in the status of a custom resource.
+func (p *Problem) DeepCopyInto(out *Problem) { *out = *p }
+
+// DeepCopy returns a copy, or nil for nil.
+func (p *Problem) DeepCopy() *Problem { return deepcopy.Of(p) }
 
 // Counts contains numbers of nodes or pods. The first seven are those in the status of the DaemonSet after the plan. Of
 // these, kubectl rollout status shows Desired, Updated and Available.

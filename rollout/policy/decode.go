@@ -188,11 +188,15 @@ func hasSelector(n *yaml.Node) bool {
 	n = yamltext.Resolve(n)
 	for i, part := range n.Content {
 		isKey := n.Kind == yaml.MappingNode && i%2 == 0
-		if isKey && (strings.EqualFold(part.Value, "matchLabels") || strings.EqualFold(part.Value, "matchExpressions")) || hasSelector(part) {
+		if isKey && isSelectorField(part.Value) || hasSelector(part) {
 			return true
 		}
 	}
 	return false
+}
+
+func isSelectorField(key string) bool {
+	return strings.EqualFold(key, "matchLabels") || strings.EqualFold(key, "matchExpressions")
 }
 
 func fieldNames(t reflect.Type) []string {

@@ -25,7 +25,7 @@ const (
 // The text can have up to 64 KiB.
 func Parse(data []byte) (Spec, error) {
 	var s Spec
-	if _, err := s.read(data, &appsv1.DaemonSet{}); err != nil {
+	if _, err := s.read(data, nil); err != nil {
 		return Spec{}, err
 	}
 	return s, nil

@@ -52,6 +52,7 @@ func (b *builder) addWaves(s *Spec) {
 func (b *builder) selector(field string, s *metav1.LabelSelector) labels.Selector {
 	b.check(len(s.MatchLabels)+len(s.MatchExpressions) > 0, "%s: must contain a node label", field)
 	for _, key := range slices.Sorted(maps.Keys(s.MatchLabels)) {
+		b.check(!isSelectorField(key), "%s: is a field of a selector, not a label", keyPath(field, key))
 		b.checkLabel(keyPath(field, key), key, s.MatchLabels[key])
 	}
 	for i, e := range s.MatchExpressions {

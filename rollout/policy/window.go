@@ -13,8 +13,11 @@ import (
 // Window is a time window that opens once a day. The times are local times, also on days on which daylight saving time
 // starts or ends.
 type Window struct {
-	Start    string   `json:"start,omitempty"`    // such as 22:00; empty means midnight
-	End      string   `json:"end,omitempty"`      // such as 04:00, on the next day if it is not after Start; empty or 24:00 means midnight
+	// +kubebuilder:validation:Pattern=`^(([01]?[0-9]|2[0-3]):[0-5][0-9])?$`
+	Start string `json:"start,omitempty"` // such as 22:00; empty means midnight
+	// +kubebuilder:validation:Pattern=`^(([01]?[0-9]|2[0-3]):[0-5][0-9]|24:00)?$`
+	End string `json:"end,omitempty"` // such as 04:00, on the next day if it is not after Start; empty or 24:00 means midnight
+	// +kubebuilder:validation:items:Pattern=`^(?i)(\s*(mon|tue|wed|thu|fri|sat|sun)[a-z]*\s*([-,]|$))+$`
 	Days     []string `json:"days,omitempty"`     // days on which the window opens, such as Sat or Mon-Fri; empty means every day
 	TimeZone string   `json:"timeZone,omitempty"` // such as Europe/Berlin; empty means UTC
 }
