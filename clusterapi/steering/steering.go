@@ -41,7 +41,7 @@ type Options struct {
 	Gate Gate
 	// Report receives the progress after each sync, for example for the status of a custom resource. The progress is nil if the
 	// DaemonSet is deleted, invalid or no longer selected. Most calls repeat the last value, so write only changes. After an
-	// error, the sync is retried. Report can be nil, and must not modify the progress.
+	// error, the sync is retried. Report can be nil.
 	Report func(ctx context.Context, key types.NamespacedName, progress *daemonset.Rollout) error
 }
 

@@ -138,5 +138,8 @@ func (s *syncer) report(ctx context.Context, key types.NamespacedName, progress 
 	if s.Report == nil {
 		return nil
 	}
+	if progress = progress.DeepCopy(); progress != nil {
+		progress.Recheck = time.Time{} // it would cause writes that tell users nothing
+	}
 	return s.Report(ctx, key, progress)
 }

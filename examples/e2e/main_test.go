@@ -58,7 +58,7 @@ func (o *planeOnce) stop() error {
 func sharedPlane(t *testing.T) *controlplane.Plane {
 	t.Helper()
 	shared.once.Do(func() {
-		users := []controlplane.User{stockServiceAccount(), steerUser()}
+		users := []controlplane.User{stockServiceAccount(), steerUser(), driverOperatorUser()}
 		for _, s := range controllers() {
 			users = append(users, s.user)
 		}
