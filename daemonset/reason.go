@@ -116,6 +116,7 @@ const (
 	PodOnMissingNode       Reason = "PodOnMissingNode"       // the node of the pod does not exist; garbage collection deletes the pod
 	UnreadableRevision     Reason = "UnreadableRevision"     // the revision contains no valid template, so it matches none
 	InvalidOrder           Reason = "InvalidOrder"           // the annotation with the order is malformed, so it is ignored
+	IneffectivePolicy      Reason = "IneffectivePolicy"      // a part of a rollout policy in Go has no effect; the rest applies
 	UnparsableGeneration   Reason = "UnparsableGeneration"   // the template generation annotation is not a number, so it is ignored
 	UnparsableNodeAffinity Reason = "UnparsableNodeAffinity" // a node affinity term is invalid, so it matches no node
 )

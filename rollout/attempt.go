@@ -30,16 +30,18 @@ func (a *Attempt) isRejected() bool {
 
 // IsApproved reports whether the attempt has this approval. Nil means that it needs none.
 func (a *Attempt) IsApproved(approval *Approval) bool {
-	return approval == nil || a.IsWayBack() || approval.containsAny(a.Names) || approval.containsAny(a.Hashes) && !a.Record.StaleApproval
+	return approval == nil || a.IsWayBack() || a.listsAny(approval, a.Names) || a.listsAny(approval, a.Hashes) && !a.Record.StaleApproval
 }
 
-func (a *Approval) containsAny(names []string) bool {
-	return slices.ContainsFunc(names, func(name string) bool { return slices.Contains(a.Approved, name) })
+func (a *Attempt) listsAny(approval *Approval, names []string) bool {
+	return slices.ContainsFunc(names, func(name string) bool {
+		return slices.Contains(approval.Approved, name) || slices.Contains(a.Rules.Approved, name)
+	})
 }
 
 // Resume sets the record, and adapts it to the rules. If the stages have changed or the approval is missing, no stage has passed.
 func (a *Attempt) Resume(r Record) {
-	if approval := a.Rules.Approval; approval != nil && !approval.containsAny(a.Hashes) {
+	if approval := a.Rules.Approval; approval != nil && !a.listsAny(approval, a.Hashes) {
 		r.StaleApproval = false
 	}
 	r.KeepStable = a.Rules.KeepStable

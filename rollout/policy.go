@@ -27,11 +27,12 @@ type Policy struct {
 func (p Policy) IsZero() bool { return p.Node == nil && p.Update == nil && p.Rules.isZero() }
 
 // Terms say how one node takes part in an update. The zero value means what Kubernetes does.
+// Exempt without Wait updates the node at once, beyond maxUnavailable.
 type Terms struct {
 	Rank    int       // lower ranks update first; nodes with a rank below zero are canaries
 	Group   string    // Pace.PerGroup limits the nodes with the same group; empty means no group
 	Wait    Reason    // if it is not empty, the node does not start to update, and this is the reason
-	Exempt  bool      // the node uses no budget and needs none, and no other node waits for it
+	Exempt  bool      // the node uses no budget and needs none, and no other node waits for it; to skip the node, set Wait too
 	Pending bool      // the update is not complete on the node, although the updated pod is available
 	Failed  bool      // the update failed on the node; see Progress.Failed
 	Until   time.Time // when the terms change although the node and its pods do not; zero means never
@@ -177,6 +178,8 @@ func toInt(b bool) int { //nolint:revive // the parameter is a value, not a cont
 // All combines policies. The strictest limit applies, for example the largest Partition and the smallest Budget.
 // A flag is true if one policy sets it. Ranks are added. The first Group and the first Terms.Wait apply. Stages follow
 // each other, with canaries first.
+//
+// Two different gates make the result invalid. Two different approvals, failure limits or values of Tolerate give a [Rules.Warning].
 func All(policies ...Policy) Policy {
 	var rules Rules
 	for i := range policies {

@@ -18,6 +18,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset/plantest"
 	"github.com/daemonplan/daemonplan/internal/script"
 	"github.com/daemonplan/daemonplan/placement/fit"
+	"github.com/daemonplan/daemonplan/rollout/policy"
 )
 
 // gallery contains one explanation for each reason and code.
@@ -108,6 +109,10 @@ func TestGallery(t *testing.T) {
 		s, p := tt.build(t)
 		g.addPlan(tt.name, s, p)
 	}
+	s := plantest.Snapshot(plantest.DaemonSet("demo/agent"))
+	plan, err := daemonset.Compute(s, daemonset.Options{Policy: policy.ForAll(policy.Approval())})
+	require.NoError(t, err)
+	g.addPlan("a policy in Go", s, plan)
 	for _, f := range crowdedNode(t) {
 		g.add(string(f.Code), "a crowded node", fmt.Sprintf("  because %s\n    %s\n", f.Text(), f.Remedy))
 	}

@@ -247,6 +247,8 @@ func warningSentences(reason daemonset.Reason) (means, next string) {
 			"The controller ignores the revision, and a rollback to it is impossible."
 	case daemonset.InvalidOrder:
 		return "The annotation " + rollout.OrderAnnotation + " is malformed, so it is ignored.", "Correct or remove it. Earlier rejections stay."
+	case daemonset.IneffectivePolicy:
+		return "A part of the rollout policy does not work as written. The update continues.", "Correct the policy in the Go code of the controller."
 	case daemonset.UnparsableGeneration:
 		return "The annotation with the template generation is not a number.",
 			"The controller ignores the annotation and compares only the revision hashes of the pods."

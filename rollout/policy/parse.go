@@ -16,6 +16,7 @@ import (
 const (
 	maxBytes         = 64 << 10 // of the text, and again of what its aliases add
 	maxDepth         = 32
+	maxSteps         = 100 // one for each percent
 	maxWaves         = 100
 	maxLabels        = 2000 // keys and listed values in all selectors, because plans compare them with every node
 	maxApprovedBytes = 16 << 10

@@ -19,11 +19,9 @@ func (b *builder) addCanary(c *CanarySpec) {
 	if c.PerLabel != "" {
 		b.check(selector == nil, "canary.perLabel: cannot be combined with nodeSelector; write nodes: 1 instead")
 		b.check(c.Nodes != nil, "canary.perLabel: needs the number of canaries in each pool, such as nodes: 1")
-		b.checkLabel("canary.perLabel", c.PerLabel)
 	}
 	b.check((c.Nodes != nil) != (selector != nil), "canary: needs either nodes or nodeSelector")
 	if c.Nodes != nil {
-		b.checkScaled("canary.nodes", c.Nodes, 1)
 		b.add(CanaryPerLabel(c.PerLabel, *c.Nodes))
 	}
 	if selector != nil {
@@ -37,7 +35,6 @@ func (b *builder) addWaves(s *Spec) {
 	for _, wave := range s.Waves {
 		waves = append(waves, metav1.LabelSelector{MatchLabels: wave})
 	}
-	b.check(len(waves) <= maxWaves, "waves: has more than %d waves; join some with matchExpressions", maxWaves)
 	if len(waves) == 0 || b.err != nil {
 		return
 	}
@@ -50,7 +47,6 @@ func (b *builder) addWaves(s *Spec) {
 
 // selector checks and converts a selector. A label that no node can have is an error.
 func (b *builder) selector(field string, s *metav1.LabelSelector) labels.Selector {
-	b.check(len(s.MatchLabels)+len(s.MatchExpressions) > 0, "%s: must contain a node label", field)
 	for _, key := range slices.Sorted(maps.Keys(s.MatchLabels)) {
 		b.check(!isSelectorField(key), "%s: is a field of a selector, not a label", keyPath(field, key))
 		b.checkLabel(keyPath(field, key), key, s.MatchLabels[key])
@@ -78,6 +74,18 @@ func (b *builder) selector(field string, s *metav1.LabelSelector) labels.Selecto
 	}
 	requirements, _ := expressions.Requirements()
 	return selector.Add(requirements...)
+}
+
+// checkSelector checks a selector of any origin.
+func (b *builder) checkSelector(field string, s labels.Selector) {
+	if b.check(s != nil, "%s: is nil", field); s == nil {
+		return
+	}
+	b.expect(!s.Empty(), "%s: must contain a node label", field)
+	requirements, _ := s.Requirements()
+	for _, r := range requirements {
+		b.checkLabel(field, r.Key(), r.ValuesUnsorted()...)
+	}
 }
 
 func (b *builder) checkLabel(field, key string, values ...string) {

@@ -1,6 +1,7 @@
 package policy
 
 import (
+	"fmt"
 	"math"
 	"slices"
 	"time"
@@ -14,7 +15,7 @@ import (
 )
 
 // staged returns a policy with stages. The fallback gives the pace where the stages do not apply.
-func staged(stages []*rollout.Stage, fallback func(rollout.Progress) rollout.Pace) rollout.Policy {
+func (b *builder) staged(stages []*rollout.Stage, fallback func(rollout.Progress) rollout.Pace) rollout.Policy {
 	p := paced(func(p rollout.Progress, _ time.Time) rollout.Pace {
 		if p.Attempt.IsWayBack() || p.Attempt != nil && len(stages) > 0 && slices.Contains(p.Attempt.Rules.Stages, stages[0]) {
 			return rollout.Pace{}
@@ -22,13 +23,15 @@ func staged(stages []*rollout.Stage, fallback func(rollout.Progress) rollout.Pac
 		return fallback(p)
 	})
 	p.Rules.Stages = stages
-	return p
+	return b.noted(p)
 }
 
 // Canary updates the given number of nodes first. The other nodes wait until the update is complete on these.
 func Canary(nodes int) rollout.Policy {
 	if nodes <= 0 {
-		return always(rollout.Pace{})
+		var b builder
+		b.checkCount("canary.nodes", nodes, 1)
+		return b.noted(always(rollout.Pace{}))
 	}
 	return CanaryPerLabel("", intstr.FromInt32(int32(min(nodes, math.MaxInt32))))
 }
@@ -36,8 +39,13 @@ func Canary(nodes int) rollout.Policy {
 // CanaryPerLabel is [Canary] with a number or percentage of each pool of nodes that have the same value of a label. Nodes without
 // the label are one pool, too. A pool without a working node does not delay the update. An empty label puts all nodes into one pool.
 func CanaryPerLabel(label string, nodes intstr.IntOrString) rollout.Policy {
-	return staged([]*rollout.Stage{{Nodes: nodes, Canary: true, PerLabel: label}}, func(p rollout.Progress) rollout.Pace {
-		n, _ := rollout.Scale(&nodes, 0, p.Desired) // the callers check the number
+	var b builder
+	if label != "" {
+		b.checkLabel("canary.perLabel", label)
+	}
+	b.checkScaled("canary.nodes", &nodes, 1)
+	return b.staged([]*rollout.Stage{{Nodes: nodes, Canary: true, PerLabel: label}}, func(p rollout.Progress) rollout.Pace {
+		n, _ := rollout.Scale(&nodes, 0, p.Desired) // the error is checked above
 		return rollout.Pace{Canary: n}
 	})
 }
@@ -45,11 +53,18 @@ func CanaryPerLabel(label string, nodes intstr.IntOrString) rollout.Policy {
 // Steps updates the nodes in stages. Each value is the number or percentage of nodes that are updated at the end of its step.
 // The remaining nodes update last.
 func Steps(nodes ...intstr.IntOrString) rollout.Policy {
+	var b builder
+	b.expect(len(nodes) <= maxSteps, "steps: must have at most %d entries", maxSteps)
 	stages := make([]*rollout.Stage, len(nodes))
-	for i := range nodes {
+	last := map[intstr.Type]int{} // only values of the same form compare, because the size of the cluster is unknown
+	for i, step := range nodes {
+		field := fmt.Sprintf("steps[%d]", i)
+		n := b.checkScaled(field, &step, 1)
+		b.expect(n > last[step.Type], "%s: must be larger than the steps before it, because it includes their nodes", field)
+		last[step.Type] = n
 		stages[i] = &rollout.Stage{Nodes: nodes[i], Canary: true}
 	}
-	return staged(stages, func(p rollout.Progress) rollout.Pace {
+	return b.staged(stages, func(p rollout.Progress) rollout.Pace {
 		for _, stage := range stages {
 			if n, _ := rollout.Scale(&stage.Nodes, 0, p.Desired); p.Complete < n {
 				return rollout.Pace{Canary: n}
@@ -67,7 +82,9 @@ func Analysis() rollout.Policy {
 // CanaryNodes updates the selected nodes first. The other nodes wait until the update is complete on these. If the selector
 // matches no node, or [SkipDown] leaves out all of them, the update does not start.
 func CanaryNodes(selector labels.Selector) rollout.Policy {
-	p := staged([]*rollout.Stage{{Selector: selector, Canary: true}}, func(p rollout.Progress) rollout.Pace {
+	var b builder
+	b.checkSelector("canary.nodeSelector", selector)
+	p := b.staged([]*rollout.Stage{{Selector: selector, Canary: true}}, func(p rollout.Progress) rollout.Pace {
 		if p.Canaries == 0 {
 			return rollout.Pace{Partition: rollout.AllNodes, Reason: NoCanaryNodes}
 		}
@@ -85,11 +102,15 @@ func CanaryNodes(selector labels.Selector) rollout.Policy {
 // Waves updates the nodes of the first selector first, then those of the second selector and so on, and all others last.
 // Each wave waits until the update is complete on the nodes before it. Without a canary, the first wave must have a node.
 func Waves(selectors ...labels.Selector) rollout.Policy {
+	var b builder
+	b.expect(len(selectors) > 0, "waves: has no effect without a selector")
+	b.expect(len(selectors) <= maxWaves, "waves: has more than %d waves; join some with matchExpressions", maxWaves)
 	stages := make([]*rollout.Stage, len(selectors))
 	for i, selector := range selectors {
+		b.checkSelector(fmt.Sprintf("waves[%d]", i), selector)
 		stages[i] = &rollout.Stage{Selector: selector}
 	}
-	p := staged(stages, func(rollout.Progress) rollout.Pace { return rollout.Pace{InOrder: true} })
+	p := b.staged(stages, func(rollout.Progress) rollout.Pace { return rollout.Pace{InOrder: true} })
 	p.Node = func(node *corev1.Node, _ []rollout.Pod, _ time.Time) rollout.Terms {
 		wave := slices.IndexFunc(selectors, func(s labels.Selector) bool { return s.Matches(labels.Set(node.Labels)) })
 		if wave < 0 {
@@ -103,7 +124,9 @@ func Waves(selectors ...labels.Selector) rollout.Policy {
 // Bake delays the end of the update on each node until the updated pod has been ready for some time. Canaries and waves
 // then take longer.
 func Bake(d time.Duration) rollout.Policy {
-	p := rollout.Policy{Rules: rollout.Rules{LimitDamage: true}}
+	var b builder
+	b.expect(d > 0, "bakeTime: must be a duration such as 10m")
+	p := b.noted(rollout.Policy{Rules: rollout.Rules{LimitDamage: true, Notes: rollout.Notes{Bakes: true}}})
 	p.Node = func(_ *corev1.Node, pods []rollout.Pod, now time.Time) rollout.Terms {
 		pod := updatedPod(pods, rollout.Available)
 		if pod == nil || attemptOf(pods).IsWayBack() {
@@ -119,6 +142,7 @@ func Bake(d time.Duration) rollout.Policy {
 
 // Approval makes the nodes after the canary or the first wave wait until a user approves the attempt. One approval covers all
 // waves. Each value is the label controller-revision-hash, alone or with the number of the revision; see [rollout.Approval].
+// The values of [ApprovedAnnotation] count too.
 func Approval(approved ...string) rollout.Policy {
 	approval := &rollout.Approval{Approved: approved}
 	p := rollout.Policy{Rules: rollout.Rules{Approval: approval, LimitDamage: true}}

@@ -27,7 +27,9 @@ type Window struct {
 // time/tzdata in the program.
 func During(w Window) (rollout.Policy, error) {
 	s, err := w.parse()
-	return paced(func(p rollout.Progress, now time.Time) rollout.Pace {
+	var b builder
+	b.check(err == nil, "window.%v", err)
+	return b.noted(paced(func(p rollout.Progress, now time.Time) rollout.Pace {
 		if s.isOpen(now) {
 			return rollout.Pace{Until: s.nextChange(now)}
 		}
@@ -35,7 +37,7 @@ func During(w Window) (rollout.Policy, error) {
 			return rollout.Pace{OnlyRepairs: OutsideWindow, Until: s.nextChange(now)}
 		}
 		return rollout.Pace{Partition: rollout.AllNodes, Reason: OutsideWindow, Until: s.nextChange(now)}
-	}), err
+	})), err
 }
 
 // schedule is a parsed Window.

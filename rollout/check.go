@@ -1,0 +1,108 @@
+package rollout
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/util/validation"
+)
+
+// Notes tell [Rules.Validate] and [Rules.Warning] about the functions of a policy. They do not change what the functions do.
+type Notes struct {
+	Err        error  // why the policy is invalid
+	Warning    string // which part of the policy has no effect
+	GroupLabel string // the node label from which Terms.Group comes
+	Bakes      bool   // Terms.Pending waits for a bake time
+}
+
+// notesWith returns the notes of two combined rules. They name what [All] must drop.
+func (r *Rules) notesWith(o *Rules) Notes {
+	a, b := &r.Notes, &o.Notes // an invalid rule of o is an error even if All drops it
+	n := Notes{Err: cmp.Or(a.Err, o.Validate()), Warning: cmp.Or(a.Warning, b.Warning), GroupLabel: cmp.Or(a.GroupLabel, b.GroupLabel), Bakes: a.Bakes || b.Bakes}
+	if first, second := r.Method.Gate, o.Method.Gate; n.Err == nil && first != "" && second != "" && first != second {
+		n.Err = fmt.Errorf("gate: a policy can have only one, not %.80q and %.80q; let one program do both jobs", first, second)
+	}
+	const twice = ": is set twice with different values; keep one"
+	switch {
+	case n.Warning != "":
+	case r.MaxFailed != nil && o.MaxFailed != nil && *r.MaxFailed != *o.MaxFailed:
+		n.Warning = "maxFailed" + twice
+	case r.Tolerate != nil && o.Tolerate != nil && *r.Tolerate != *o.Tolerate:
+		n.Warning = "tolerateFailed" + twice
+	case r.Approval != nil && o.Approval != nil && !slices.Equal(r.Approval.Approved, o.Approval.Approved):
+		n.Warning = "approval" + twice
+	case b.GroupLabel != "" && b.GroupLabel != n.GroupLabel:
+		n.Warning = "perGroup.nodeLabel" + twice
+	}
+	return n
+}
+
+// Validate returns why the policy is invalid, or nil. Package daemonset then lets no node start. Errors name the fields of policy.Spec.
+func (r *Rules) Validate() error {
+	if r.Notes.Err != nil {
+		return r.Notes.Err
+	}
+	if _, err := Scale(r.Tolerate, 0, 0); err != nil {
+		return fmt.Errorf("tolerateFailed: %w", err)
+	}
+	if f := r.MaxFailed; f != nil && (f.Pods <= 0 || f.Deadline <= 0) {
+		return errors.New("maxFailed: needs at least 1 for pods, and a deadline such as 5m")
+	}
+	for i, s := range r.Stages {
+		if _, err := Scale(&s.Nodes, 0, 0); err != nil {
+			return fmt.Errorf("stage %d: %w", i+1, err)
+		}
+	}
+	return r.validateGate()
+}
+
+// validateGate refuses labels with another purpose. They would hold their nodes from the start, and the program would remove them.
+func (r *Rules) validateGate() error {
+	const differ = "gate: must differ from %s, because its value changes"
+	gate := r.Method.Gate
+	switch {
+	case gate == "":
+		return nil
+	case len(validation.IsQualifiedName(gate)) > 0:
+		return fmt.Errorf("gate: %.40q is not a label key such as example.com/pool", gate)
+	case gate == "true" || gate == "false" || strings.Contains("."+gate, ".kubernetes.io/"):
+		return errors.New("gate: must be a node label of your own, such as example.com/drained")
+	case gate == r.Notes.GroupLabel:
+		return fmt.Errorf(differ, "perGroup.nodeLabel")
+	}
+	for _, s := range r.Stages {
+		var requirements labels.Requirements
+		if s.Selector != nil {
+			requirements, _ = s.Selector.Requirements()
+		}
+		switch selects := slices.ContainsFunc(requirements, func(r labels.Requirement) bool { return r.Key() == gate }); {
+		case s.PerLabel == gate:
+			return fmt.Errorf(differ, "canary.perLabel")
+		case selects && s.Canary:
+			return fmt.Errorf(differ, "the labels of canary.nodeSelector")
+		case selects:
+			return fmt.Errorf(differ, "the labels of waves")
+		}
+	}
+	return nil
+}
+
+// Warning names the first part of the policy that has no effect, or is empty. The pace shows whether Policy.Update orders the nodes.
+func (r *Rules) Warning(pace Pace) string {
+	const noStage = ": has no effect without canary, steps or waves"
+	switch {
+	case r.Notes.Warning != "" || len(r.Stages) > 0:
+	case r.Analysis:
+		return "analysis" + noStage
+	case pace.Canary > 0 || pace.InOrder:
+	case r.Notes.Bakes:
+		return "bakeTime" + noStage
+	case r.Approval != nil:
+		return "approval" + noStage
+	}
+	return r.Notes.Warning
+}
