@@ -18,6 +18,9 @@ import (
 // Plan lists the changes of one sync and their reasons. Callers apply the changes in the order of the
 // fields Claims to Events. Equal snapshots give equal plans, byte for byte as text and as JSON. A plan
 // shares no memory with its snapshot.
+//
+// With a rollout policy, callers must apply all of these fields. Without Pulls, Requests or Updates, an update that uses them
+// stays in the phase Updating for ever. Without Revisions, there is no record and no stable revision, so nothing is rolled back.
 type Plan struct {
 	DaemonSetRef Ref                     `json:"for"`
 	Owner        metav1.GroupVersionKind `json:"owner,omitzero"`     // Options.Owner
@@ -51,6 +54,7 @@ type Plan struct {
 	Deferred Deferred     `json:"deferred,omitzero"`  // changes beyond Options.Burst, for later plans
 	Reason   Reason       `json:"reason,omitempty"`   // why the plan creates and deletes no pods at all; empty otherwise
 	// NextChange is the time at which callers must plan again if no event comes first. Zero means never.
+	// Callers that publish Rollout also plan at Rollout.Recheck, or it can miss nodes that need help.
 	NextChange time.Time `json:"next,omitzero"`
 }
 

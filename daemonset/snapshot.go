@@ -35,6 +35,8 @@ type Objects struct {
 	Nodes     []*corev1.Node    `json:"nodes,omitempty"`
 	// Pods must contain all pods that the DaemonSet owns, its pull pods, and the orphans in its namespace that its
 	// selector matches. Other pods count as if they were in OtherPods; a pod in both lists counts once.
+	// The selector does not match pull pods, and their controller is the outdated pod. List them by PullLabel, with the UID of
+	// the DaemonSet as its value. Without them, an update with prePull or inPlace never continues.
 	Pods []*corev1.Pod `json:"pods,omitempty"`
 	// Revisions must contain all revisions that the DaemonSet owns, and the matching orphans in its
 	// namespace. Revisions of other owners show which names are taken.
