@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/util/version"
 
+	"github.com/daemonplan/daemonplan/daemonset/internal/defaults"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 	"github.com/daemonplan/daemonplan/rollout"
 )
@@ -26,7 +27,15 @@ const (
 )
 
 // WhyNoPatch returns an empty reason if two templates differ only in images and labels, and a status can show that the new containers work.
+// A default that only one of them spells out is no difference.
 func WhyNoPatch(from, to *corev1.PodTemplateSpec) string {
+	if reason := whyNoPatch(from, to); reason != NotOnlyImages {
+		return reason
+	}
+	return whyNoPatch(defaults.Template(from), defaults.Template(to))
+}
+
+func whyNoPatch(from, to *corev1.PodTemplateSpec) string {
 	patched := from.DeepCopy()
 	patched.Labels = to.Labels
 	init, main := setImages(patched.Spec.InitContainers, to.Spec.InitContainers), setImages(patched.Spec.Containers, to.Spec.Containers)

@@ -1,4 +1,4 @@
-package diff
+package defaults
 
 import corev1 "k8s.io/api/core/v1"
 
