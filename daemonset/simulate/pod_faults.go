@@ -2,10 +2,12 @@ package simulate
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/daemonplan/daemonplan/daemonset/internal/method"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -23,6 +25,11 @@ func (s *simulation) isStable(p *pod) bool {
 // hasFault reports whether a fault of the new template occurs on the node of a pod.
 func (s *simulation) hasFault(p *pod, rate float64, fault purpose) bool {
 	return !p.original && happens(rate, random(s.options.Seed, fault, p.node.obj.Name, 0)) && !s.isStable(p)
+}
+
+func (s *simulation) hasCrashImage(p *pod) bool {
+	isUsed := func(image string) bool { return slices.Contains(method.Images(&p.obj.Spec), image) }
+	return slices.ContainsFunc(strings.Fields(s.options.Model.CrashImages), isUsed)
 }
 
 // scheduleCrash schedules the next crash of a ready pod.

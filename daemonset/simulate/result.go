@@ -170,7 +170,7 @@ const (
 	Deleted   EventType = "Deleted" // the pod starts to terminate
 	Gone      EventType = "Gone"    // the pod no longer exists
 	Adopted   EventType = "Adopted"
-	Crashed   EventType = "Crashed"  // see Model.CrashRate
+	Crashed   EventType = "Crashed"  // see Model.CrashRate and Model.CrashImages
 	NotReady  EventType = "NotReady" // see Model.UnreadyRate
 
 	Pulling   EventType = "Pulling"   // a pull pod is created

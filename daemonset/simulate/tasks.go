@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/internal/lifecycle"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -136,6 +137,10 @@ func (s *simulation) start(p *pod) bool {
 	}
 	n.addImages(&p.obj.Spec)
 	switch {
+	case s.hasCrashImage(p):
+		s.update(p, func(obj *corev1.Pod) { *obj = *lifecycle.Crashed(obj, s.clock()) })
+		s.addEvent(p, Crashed, "")
+		s.scheduleRemoval(n)
 	case s.hasFault(p, model.StuckRate, nodeIsStuck):
 		s.scheduleRemoval(n)
 		return false

@@ -1,5 +1,5 @@
-// Package lifecycle contains what the node lifecycle controller of Kubernetes does to a node. The simulated clusters in
-// daemonset/simulate and clusterapi/fake share it.
+// Package lifecycle contains what the node lifecycle controller of Kubernetes does to a node, and the kubelet to a pod
+// that crashes. The packages simulate, plantest and fake share it.
 package lifecycle
 
 import (
