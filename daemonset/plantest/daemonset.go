@@ -1,6 +1,7 @@
 package plantest
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -10,6 +11,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/intstr"
+
+	"github.com/daemonplan/daemonplan/internal/ptr"
+	"github.com/daemonplan/daemonplan/rollout"
+	"github.com/daemonplan/daemonplan/rollout/policy"
 )
 
 // DaemonSetOption changes a new DaemonSet.
@@ -52,28 +57,42 @@ func Image(image string) DaemonSetOption {
 	return func(ds *appsv1.DaemonSet) { ds.Spec.Template.Spec.Containers[0].Image = image }
 }
 
-// MaxUnavailable sets maxUnavailable to a number such as "2" or a percentage such as "10%".
+// MaxUnavailable sets maxUnavailable to a number such as "2" or a percentage such as "10%". With surge, it stays 0.
 func MaxUnavailable(limit string) DaemonSetOption {
-	return func(ds *appsv1.DaemonSet) {
-		value := intstr.Parse(limit)
-		ds.Spec.UpdateStrategy.RollingUpdate.MaxUnavailable = &value
-	}
+	return changeBudget(func(b *appsv1.RollingUpdateDaemonSet) { b.MaxUnavailable = ptr.To(intstr.Parse(limit)) })
 }
 
-// MaxSurge sets maxSurge in the same way, and maxUnavailable to 0, because the API allows only one of them.
+// MaxSurge sets maxSurge in the same way. Unless that is 0, maxUnavailable becomes 0, because the API allows only one of them.
 func MaxSurge(limit string) DaemonSetOption {
+	return changeBudget(func(b *appsv1.RollingUpdateDaemonSet) { b.MaxSurge = ptr.To(intstr.Parse(limit)) })
+}
+
+func changeBudget(change func(*appsv1.RollingUpdateDaemonSet)) DaemonSetOption {
 	return func(ds *appsv1.DaemonSet) {
-		zero, value := intstr.FromInt32(0), intstr.Parse(limit)
-		ds.Spec.UpdateStrategy.RollingUpdate.MaxUnavailable = &zero
-		ds.Spec.UpdateStrategy.RollingUpdate.MaxSurge = &value
+		b := cmp.Or(ds.Spec.UpdateStrategy.RollingUpdate, &appsv1.RollingUpdateDaemonSet{})
+		change(b)
+		if surge, _ := rollout.Scale(b.MaxSurge, 0, 100); surge > 0 || b.MaxUnavailable == nil {
+			b.MaxUnavailable = &intstr.IntOrString{}
+		}
+		ds.Spec.UpdateStrategy.RollingUpdate = b
 	}
 }
 
-// OnDelete sets the update strategy OnDelete.
+// OnDelete sets the update strategy OnDelete. It keeps [MaxUnavailable], which is the budget of steering.
 func OnDelete() DaemonSetOption {
 	return func(ds *appsv1.DaemonSet) {
-		ds.Spec.UpdateStrategy = appsv1.DaemonSetUpdateStrategy{Type: appsv1.OnDeleteDaemonSetStrategyType}
+		strategy := &ds.Spec.UpdateStrategy
+		strategy.Type = appsv1.OnDeleteDaemonSetStrategyType
+		if b := strategy.RollingUpdate; b != nil && *b == (appsv1.RollingUpdateDaemonSet{}) {
+			strategy.RollingUpdate = nil
+		}
 	}
+}
+
+// Policy sets [policy.Annotation] to a rollout policy in YAML. With [OnDelete], the DaemonSet is steered. An invalid policy
+// causes no panic, so that tests can show what plans do with it.
+func Policy(yaml string) DaemonSetOption {
+	return func(ds *appsv1.DaemonSet) { metav1.SetMetaDataAnnotation(&ds.ObjectMeta, policy.Annotation, yaml) }
 }
 
 // MinReady sets minReadySeconds. It rounds the duration down to seconds.

@@ -8,6 +8,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 )
 
 // Now returns the time of all snapshots of this package.
@@ -56,6 +58,25 @@ func ReadyFor(d time.Duration) PodOption {
 		pod.Status.Conditions = []corev1.PodCondition{{
 			Type: corev1.PodReady, Status: corev1.ConditionTrue, LastTransitionTime: metav1.NewTime(Now().Add(-d)),
 		}}
+	}
+}
+
+// Running adds the container statuses that a kubelet reports for a ready pod. An update in place needs their IDs.
+func Running() PodOption {
+	return func(pod *corev1.Pod) {
+		statuses := func(containers []corev1.Container) (list []corev1.ContainerStatus) {
+			for _, c := range containers {
+				state := corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: pod.CreationTimestamp}}
+				list = append(list, corev1.ContainerStatus{Name: c.Name, Image: c.Image, ContainerID: "plantest://" + c.Name, Ready: true, State: state})
+			}
+			return list
+		}
+		pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses = statuses(pod.Spec.InitContainers), statuses(pod.Spec.Containers)
+		for i, c := range pod.Spec.InitContainers {
+			if !inspect.IsSidecar(pod, c.Name) {
+				pod.Status.InitContainerStatuses[i].State = corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Reason: "Completed"}}
+			}
+		}
 	}
 }
 
