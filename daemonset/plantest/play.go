@@ -164,14 +164,14 @@ func (p *Player) step(name string, d time.Duration, notes ...string) {
 }
 
 func (p *Player) describeNode(n *simulate.Node) string {
-	text := string(n.States[len(n.States)-1].State)
+	words := []string{string(n.States[len(n.States)-1].State)}
 	for _, pod := range p.podsOn(n.Name) {
-		text += "  " + imagesOf(&pod.Spec)
+		words = append(words, imagesOf(&pod.Spec))
 		if reason, _ := inspect.WaitingContainer(pod, func(reason string) bool { return reason == lifecycle.CrashLoop }); reason != "" {
-			text += " in " + reason
+			words[len(words)-1] += " in " + reason
 		}
 	}
-	return text
+	return strings.Join(words, "  ")
 }
 
 // podsOn returns the pods of the DaemonSet on a node, oldest first, except those that terminate.

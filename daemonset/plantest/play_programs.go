@@ -1,7 +1,7 @@
 package plantest
 
 import (
-	"context" //nolint:depguard // simulate.Run takes one
+	"context"
 	"encoding/json"
 	"slices"
 	"time"
@@ -43,7 +43,7 @@ func (p *Player) simulate(limit time.Duration) simulate.Result {
 		Start: simulate.DurationRange{Min: startTime}, Gate: time.Second, CrashImages: p.images,
 	}}
 	o.Steer = steer.IsRequested(before) || p.ownPolicy && before.Spec.UpdateStrategy.Type == appsv1.OnDeleteDaemonSetStrategyType
-	r, err := simulate.Run(context.Background(), p.Snapshot, o)
+	r, err := simulate.Run(context.Background(), p.Snapshot, o) //nolint:forbidigo // T has no context, and the limit ends the simulation
 	p.check(err)
 	for _, v := range r.Audit.Violations {
 		p.t.Errorf("plantest: a plan violates %s: %+v\n%s", v.Rule, v, p.text)
