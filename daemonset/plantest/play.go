@@ -40,8 +40,10 @@ type Player struct {
 // Without Options.Policy, the policy is that of [Policy]. A DaemonSet with [OnDelete] and either kind of policy is steered.
 func Play(t T, s daemonset.Snapshot, o daemonset.Options) *Player {
 	t.Helper()
-	if s.Objects.DaemonSet == nil {
+	if ds := s.Objects.DaemonSet; ds == nil {
 		t.Fatalf("plantest: the snapshot has no DaemonSet")
+	} else if o.Policy == nil && steer.FollowerOf(ds) == steer.BySteering && !steer.IsRequested(ds) {
+		t.Fatalf("plantest: a program steers %s with its own policy; pass that in Options.Policy", ds.Name)
 	}
 	p := &Player{Snapshot: s, t: t, options: steer.OptionsFor(s.Objects.DaemonSet, o).Plan, ownPolicy: o.Policy != nil, start: s.Now}
 	var install time.Duration

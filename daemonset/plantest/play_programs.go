@@ -9,12 +9,14 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/diff"
 	"github.com/daemonplan/daemonplan/daemonset/internal/defaults"
 	"github.com/daemonplan/daemonplan/daemonset/simulate"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
+	"github.com/daemonplan/daemonplan/rollout/policy"
 )
 
 const startTime = 10 * time.Second
@@ -35,34 +37,41 @@ func (p *Player) advance(d time.Duration) (r simulate.Result, rolledBack bool) {
 	}
 }
 
-// simulate runs one simulation, and writes the conditions as the program does. Package control reads them.
+// simulate runs one simulation, between two writes of the conditions.
 func (p *Player) simulate(limit time.Duration) simulate.Result {
 	p.t.Helper()
-	before := p.Snapshot.Objects.DaemonSet
-	o := simulate.Options{Plan: p.options, Limit: max(limit, 1), Model: simulate.Model{
-		Start: simulate.DurationRange{Min: startTime}, Gate: time.Second, CrashImages: p.images,
-	}}
-	o.Steer = steer.IsRequested(before) || p.ownPolicy && before.Spec.UpdateStrategy.Type == appsv1.OnDeleteDaemonSetStrategyType
+	model := simulate.Model{Start: simulate.DurationRange{Min: startTime}, Gate: time.Second, CrashImages: p.images}
+	p.report()
+	o := simulate.Options{Plan: p.options, Limit: max(limit, 1), Model: model, Steer: steer.FollowerOf(p.Snapshot.Objects.DaemonSet) == steer.BySteering}
 	r, err := simulate.Run(context.Background(), p.Snapshot, o) //nolint:forbidigo // T has no context, and the limit ends the simulation
 	p.check(err)
 	for _, v := range r.Audit.Violations {
 		p.t.Errorf("plantest: a plan violates %s: %+v\n%s", v.Rule, v, p.text)
 	}
-	ds := r.Final.Objects.DaemonSet.DeepCopy()
-	ds.Spec.UpdateStrategy = before.Spec.UpdateStrategy // Options.Steer changes it
-	p.Snapshot, p.Snapshot.Objects.DaemonSet = r.Final, ds
-	conditions, _ := r.Rollout.Report(ds, r.Final.Now)
-	if o.Steer {
-		d, err := steer.Next(p.Snapshot, steer.OptionsFor(ds, o.Plan))
+	p.Snapshot = r.Final
+	p.report()
+	return r
+}
+
+// report writes the conditions as the program does, because they show simulations and commands who follows the policy.
+func (p *Player) report() {
+	p.t.Helper()
+	ds, now := p.Snapshot.Objects.DaemonSet.DeepCopy(), p.Snapshot.Now
+	plan, err := steer.Preview(p.Snapshot, p.options)
+	p.check(err)
+	conditions, _ := plan.Rollout.Report(ds, now)
+	hasPolicy := p.ownPolicy || metav1.HasAnnotation(ds.ObjectMeta, policy.Annotation)
+	if hasPolicy && (ds.Spec.UpdateStrategy.Type == appsv1.OnDeleteDaemonSetStrategyType || steer.IsSteered(ds)) {
+		d, err := steer.Next(p.Snapshot, steer.OptionsFor(ds, p.options))
 		p.check(err)
 		conditions = d.Conditions
 	} else if steer.IsSteered(ds) {
-		conditions = steer.HandBack(ds, r.Final.Now).Conditions
+		conditions = steer.HandBack(ds, now).Conditions
 	}
 	for _, c := range conditions {
 		ds.Status.Conditions = append(slices.DeleteFunc(ds.Status.Conditions, func(old appsv1.DaemonSetCondition) bool { return old.Type == c.Type }), c)
 	}
-	return r
+	p.Snapshot.Objects.DaemonSet = ds
 }
 
 // rollBack reports whether a simulation has ended at the start of a rollback. It writes the stable template, unless keepSpec forbids it.

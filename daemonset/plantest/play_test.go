@@ -50,6 +50,13 @@ func twoReleases(p *plantest.Player, v1 *appsv1.DaemonSet) {
 	p.Wait(time.Minute)
 }
 
+// ofOperator also deploys the good release again, because an abort leaves the template to the operator.
+func ofOperator(p *plantest.Player, v1 *appsv1.DaemonSet) {
+	twoReleases(p, v1)
+	p.Apply(v1, plantest.Image("agent:v2"))
+	p.Wait(time.Minute)
+}
+
 // badImage releases an image that crashes everywhere, and then a good one.
 func badImage(p *plantest.Player, v1 *appsv1.DaemonSet) {
 	p.CrashImage("agent:v2")
@@ -66,7 +73,8 @@ func verdict(passed bool) func(daemonset.Snapshot) (control.Change, error) {
 
 func TestPlay(t *testing.T) {
 	const rollback = "canary: {nodes: 1}\nmaxFailed: {pods: 1, deadline: 5m, rollback: true}\n"
-	inGo := daemonset.Options{Policy: policy.ForAll(policy.Canary(1), policy.Approval())}
+	spec, err := policy.Parse([]byte(manual))
+	require.NoError(t, err)
 	for _, tt := range []struct {
 		name    string
 		give    options
@@ -77,11 +85,10 @@ func TestPlay(t *testing.T) {
 		{name: "controller", give: options{plantest.Policy(manual)}, script: twoReleases},
 		{name: "no-policy", script: twoReleases},
 		{name: "on-delete", give: options{plantest.OnDelete()}, script: twoReleases},
-		{name: "steered", give: options{plantest.OnDelete()}, options: inGo, script: twoReleases},
-		{name: "controller", options: inGo, script: twoReleases},
+		{name: "operator", give: options{plantest.OnDelete()}, options: daemonset.Options{Policy: spec.Policy}, script: ofOperator},
 		{
-			name: "steered", give: options{plantest.OnDelete(), annotated("example.com/policy", manual)},
-			options: daemonset.Options{Policy: policy.FromAnnotation("example.com/policy")}, script: twoReleases,
+			name: "operator", give: options{plantest.OnDelete(), annotated("example.com/policy", manual)},
+			options: daemonset.Options{Policy: policy.FromAnnotation("example.com/policy")}, script: ofOperator,
 		},
 		{name: "rollback", give: options{plantest.Policy(rollback)}, script: badImage},
 		{name: "rollback", give: options{plantest.Policy(rollback + "keepStable: true\ninPlace: true")}, script: badImage},
@@ -89,6 +96,10 @@ func TestPlay(t *testing.T) {
 		{name: "rollback-steered", give: steered(rollback + "keepSpec: true"), script: badImage},
 		{name: "surge", give: options{plantest.MaxSurge("2")}, script: badImage},
 		{name: "bake-and-analysis", give: steered("{canary: {nodes: 1}, bakeTime: 10m, analysis: external, approval: manual}"), script: bakeAndJudge},
+		{name: "not-on-delete", give: steered(manual), script: func(p *plantest.Player, _ *appsv1.DaemonSet) {
+			p.Apply(plantest.DaemonSet("demo/agent", plantest.Image("agent:v2"), plantest.Policy(manual)))
+			p.Wait(time.Minute)
+		}},
 		{name: "commands", give: options{plantest.MaxUnavailable("2")}, script: commands},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
@@ -193,6 +204,11 @@ func TestPlayBadInput(t *testing.T) {
 		"is for demo/other":     func(p *plantest.Player, _ *appsv1.DaemonSet) { p.Apply(plantest.DaemonSet("demo/other")) },
 		"manifest is nil":       func(p *plantest.Player, _ *appsv1.DaemonSet) { p.Apply(nil) },
 		"maxUnavailable":        func(p *plantest.Player, v1 *appsv1.DaemonSet) { p.Apply(v1, plantest.MaxUnavailable("many")) },
+		"pass that in Options.Policy": func(*plantest.Player, *appsv1.DaemonSet) {
+			s, _ := threeNodes(options{plantest.OnDelete()})
+			s = plantest.Play(t, s, daemonset.Options{Policy: policy.ForAll(policy.Canary(1))}).Snapshot
+			plantest.Play(panicsOnFatal{t}, s, daemonset.Options{})
+		},
 		"has no DaemonSet": func(*plantest.Player, *appsv1.DaemonSet) {
 			plantest.Play(panicsOnFatal{t}, daemonset.Snapshot{}, daemonset.Options{})
 		},
