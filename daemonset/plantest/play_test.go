@@ -86,6 +86,7 @@ func TestPlay(t *testing.T) {
 		{name: "no-policy", script: twoReleases},
 		{name: "on-delete", give: options{plantest.OnDelete()}, script: twoReleases},
 		{name: "operator", give: options{plantest.OnDelete()}, options: daemonset.Options{Policy: spec.Policy}, script: ofOperator},
+		{name: "operator", give: options{plantest.OnDelete()}, options: daemonset.Options{Policy: policy.ForAll(policy.Canary(1), policy.Approval())}, script: ofOperator},
 		{
 			name: "operator", give: options{plantest.OnDelete(), annotated("example.com/policy", manual)},
 			options: daemonset.Options{Policy: policy.FromAnnotation("example.com/policy")}, script: ofOperator,
