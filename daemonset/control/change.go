@@ -1,7 +1,7 @@
 // Package control decides how to change a DaemonSet when a user steers, approves, pauses, aborts or retries its rollout. Each
 // decision is a pure function of a snapshot. It returns a [Change], or an error that tells the user why the request cannot work.
 //
-// The rollout policy is that of policy.Annotation. If a program steers with a policy of its own, the decisions use the phase in the
+// The rollout policy is that of policy.Annotation. If the program has a policy of its own, the decisions use the phase in the
 // conditions. Keep the managed fields of the DaemonSet, because [steer.FollowerOf] reads them.
 package control
 

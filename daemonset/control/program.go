@@ -27,15 +27,10 @@ func Unattended(ds *appsv1.DaemonSet) string {
 		return ""
 	}
 	program := "daemonplan-steer"
-	if hasOwnPolicy(ds) {
-		program = condition.Steerer(ds)
+	if steer.HasOwnPolicy(ds) {
+		program = condition.Reporter(ds)
 	}
 	return "No program has responded yet. Check that " + program + " runs, because nothing else replaces outdated pods."
-}
-
-// hasOwnPolicy reports whether a program steers with a policy that the DaemonSet does not show, as an operator can.
-func hasOwnPolicy(ds *appsv1.DaemonSet) bool {
-	return steer.FollowerOf(ds) == steer.BySteering && !steer.IsRequested(ds)
 }
 
 // checkFollowed returns an error if a pause or an approval would have no effect.
@@ -52,7 +47,7 @@ func planOf(s daemonset.Snapshot) (daemonset.Plan, error) {
 	if steer.FollowerOf(ds) == steer.BySteering {
 		o = steer.OptionsFor(ds, o).PlanOptions()
 	}
-	if hasOwnPolicy(ds) {
+	if steer.HasOwnPolicy(ds) {
 		compute = steer.Preview
 	}
 	plan, err := compute(s, o)
@@ -107,8 +102,8 @@ func (c *Change) warnAboutPhase(r *daemonset.Rollout) {
 	case c.order.verb == "reject" && r.Reason != rollout.OutsideWindow: // the message of the abort says the rest
 	case phase == steer.Rejected, c.order.verb == "retry" && r.Stalled:
 		c.warn(r.Message)
-	case phase == steer.Paused && hasOwnPolicy(c.basis) && c.basis.Annotations[policy.PausedAnnotation] == "":
-		c.warn("The update stays paused by the rollout policy of " + condition.Steerer(c.basis) + ".")
+	case phase == steer.Paused && steer.HasOwnPolicy(c.basis) && c.basis.Annotations[policy.PausedAnnotation] == "":
+		c.warn("The update stays paused by the rollout policy of " + condition.Reporter(c.basis) + ".")
 	case phase == steer.Paused:
 		c.warn("The update stays paused until you resume it.")
 	}

@@ -47,8 +47,8 @@ func Steer(s daemonset.Snapshot, text []byte) (Change, error) {
 	}
 	c.warnAboutPolicy(specOf(after.Objects.DaemonSet), &plan)
 	c.warnAboutDeployTool()
-	if hasOwnPolicy(ds) {
-		c.warn("This policy can have no effect, because " + condition.Steerer(ds) + " has steered the DaemonSet with its own.")
+	if steer.HasOwnPolicy(ds) {
+		c.warn("This policy can have no effect, because " + condition.Reporter(ds) + " has used its own.")
 	}
 	return c, nil
 }
@@ -118,8 +118,8 @@ func HandBack(s daemonset.Snapshot) (Change, error) {
 	ds := s.Objects.DaemonSet
 	if !metav1.HasAnnotation(ds.ObjectMeta, policy.Annotation) {
 		c := newChange(ds, fmt.Sprintf("There is no rollout policy. The update strategy stays %s.", ds.Spec.UpdateStrategy.Type))
-		if hasOwnPolicy(ds) {
-			c.Message = "The DaemonSet has no rollout policy to remove, and stays OnDelete. Only " + condition.Steerer(ds) + " can hand it back."
+		if steer.HasOwnPolicy(ds) {
+			c.Message = fmt.Sprintf("Only %s can remove its rollout policy. The update strategy stays %s.", condition.Reporter(ds), ds.Spec.UpdateStrategy.Type)
 		}
 		return c, nil
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
+	"github.com/daemonplan/daemonplan/daemonset/steer"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -36,7 +37,7 @@ func Verdict(s daemonset.Snapshot, passed bool, expected string) (Change, error)
 		return Change{}, err
 	case cmp.Or(expected, attempt) != attempt:
 		return Change{}, fmt.Errorf("the current attempt is %s, not %.80q; no verdict was given", attempt, expected)
-	case plan.Rollout == nil, specOf(ds).Analysis == "" && !hasOwnPolicy(ds):
+	case plan.Rollout == nil, specOf(ds).Analysis == "" && !steer.HasOwnPolicy(ds):
 		return Change{}, errors.New("a verdict has no effect, because the rollout policy lacks analysis: external")
 	case plan.Rollout.WayBack:
 		return Change{}, fmt.Errorf("attempt %s takes no verdict, because it is complete or its revision was stable", attempt)
@@ -64,7 +65,7 @@ func Verdict(s daemonset.Snapshot, passed bool, expected string) (Change, error)
 func judgedPods(s daemonset.Snapshot, plan *daemonset.Plan, passed bool) []*corev1.Pod {
 	pods, r := updatedPods(s, plan), plan.Rollout
 	failed, awaiting := pods[rollout.AnalysisFailed], pods[rollout.AwaitingAnalysis]
-	if hasOwnPolicy(s.Objects.DaemonSet) {
+	if steer.HasOwnPolicy(s.Objects.DaemonSet) {
 		failed, awaiting = byLabels(pods[""], plan)
 		pods = nil // the policy can lack an analysis
 	}

@@ -52,8 +52,8 @@ func update(stored, sent *appsv1.DaemonSet) *appsv1.DaemonSet {
 	if generation, ok := stored.Annotations[appsv1.DeprecatedTemplateGeneration]; ok {
 		applied.Annotations = merge(applied.Annotations, map[string]string{appsv1.DeprecatedTemplateGeneration: generation}, notIn(nil))
 	}
-	if steer.IsRequested(stored) && steer.FollowerOf(applied) == steer.BySteering && !steer.IsRequested(applied) {
-		applied.Status.Conditions = nil // the program hands the DaemonSet back; it has no policy of its own
+	if !steer.HasOwnPolicy(stored) && steer.HasOwnPolicy(applied) { // the policy is removed, so its program withdraws the conditions
+		applied.Status.Conditions = nil
 	}
 	before := stored.DeepCopy()
 	setDefaults(before)

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -16,6 +17,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/explain"
 	"github.com/daemonplan/daemonplan/daemonset/plantest"
+	"github.com/daemonplan/daemonplan/daemonset/steer"
 	"github.com/daemonplan/daemonplan/internal/script"
 	"github.com/daemonplan/daemonplan/placement/fit"
 	"github.com/daemonplan/daemonplan/rollout/policy"
@@ -113,10 +115,23 @@ func TestGallery(t *testing.T) {
 	plan, err := daemonset.Compute(s, daemonset.Options{Policy: policy.ForAll(policy.Approval())})
 	require.NoError(t, err)
 	g.addPlan("a policy in Go", s, plan)
+	s, p := steeredByOperator(t)
+	g.addPlan("an update by an operator", s, p)
 	for _, f := range crowdedNode(t) {
 		g.add(string(f.Code), "a crowded node", fmt.Sprintf("  because %s\n    %s\n", f.Text(), f.Remedy))
 	}
 	plantest.GoldenText(t, golden, pullName.ReplaceAllString(g.text(), "-pull"))
+}
+
+// steeredByOperator returns an update whose policy the DaemonSet does not show.
+func steeredByOperator(t *testing.T) (daemonset.Snapshot, daemonset.Plan) {
+	t.Helper()
+	v1, v2 := plantest.DaemonSet("demo/agent"), plantest.DaemonSet("demo/agent", plantest.OnDelete(), plantest.Image("agent:v2"))
+	s := plantest.Snapshot(v2, v1, v2, plantest.Node("a"), plantest.Pod(v1, "a"))
+	s.Objects.DaemonSet.Status.Conditions = []appsv1.DaemonSetCondition{{Type: steer.Steered, Status: corev1.ConditionTrue, Message: "operator"}}
+	p, err := steer.Preview(s, daemonset.Options{})
+	require.NoError(t, err)
+	return s, p
 }
 
 // crowdedNode returns all findings of package fit. The pod requests more than the node has.

@@ -42,8 +42,8 @@ func Play(t T, s daemonset.Snapshot, o daemonset.Options) *Player {
 	t.Helper()
 	if ds := s.Objects.DaemonSet; ds == nil {
 		t.Fatalf("plantest: the snapshot has no DaemonSet")
-	} else if o.Policy == nil && steer.FollowerOf(ds) == steer.BySteering && !steer.IsRequested(ds) {
-		t.Fatalf("plantest: a program steers %s with its own policy; pass that in Options.Policy", ds.Name)
+	} else if o.Policy == nil && steer.HasOwnPolicy(ds) {
+		t.Fatalf("plantest: a program updates %s with its own policy; pass that in Options.Policy", ds.Name)
 	}
 	p := &Player{Snapshot: s, t: t, options: steer.OptionsFor(s.Objects.DaemonSet, o).Plan, ownPolicy: o.Policy != nil, start: s.Now}
 	var install time.Duration

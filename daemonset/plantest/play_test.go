@@ -91,6 +91,13 @@ func TestPlay(t *testing.T) {
 			name: "operator", give: options{plantest.OnDelete(), annotated("example.com/policy", manual)},
 			options: daemonset.Options{Policy: policy.FromAnnotation("example.com/policy")}, script: ofOperator,
 		},
+		{name: "own-controller", options: daemonset.Options{Policy: spec.Policy}, script: ofOperator},
+		{name: "hand-back", give: options{plantest.Policy(manual)}, script: func(p *plantest.Player, v1 *appsv1.DaemonSet) {
+			p.Apply(v1, plantest.Image("agent:v2"))
+			p.Wait(time.Minute)
+			p.Do("hand back", control.HandBack)
+			p.Wait(time.Minute)
+		}},
 		{name: "rollback", give: options{plantest.Policy(rollback)}, script: badImage},
 		{name: "rollback", give: options{plantest.Policy(rollback + "keepStable: true\ninPlace: true")}, script: badImage},
 		{name: "rollback-keep-spec", give: options{plantest.Policy(rollback + "keepSpec: true")}, script: badImage},

@@ -2,7 +2,6 @@ package steer
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -32,7 +31,7 @@ const (
 	ownManager   = "daemonplan-controller" // see examples/controller/command/connect.go
 )
 
-// UnknownPolicy is the reason of outdated nodes if the program that steers has a rollout policy that the DaemonSet does not show.
+// UnknownPolicy is the reason of outdated nodes if [HasOwnPolicy] is true, and the caller does not pass that policy.
 const UnknownPolicy rollout.Reason = "UnknownPolicy"
 
 // FollowerOf says who follows a rollout policy for the DaemonSet, whether it has one or not. Keep the managed fields of the
@@ -47,12 +46,10 @@ func FollowerOf(ds *appsv1.DaemonSet) Follower {
 		}
 		return ByNobody
 	}
-	reports := slices.ContainsFunc([]appsv1.DaemonSetConditionType{Reconciling, Stalled, daemonset.RolledOut},
-		func(t appsv1.DaemonSetConditionType) bool { return condition.IsTrue(ds, t) })
 	switch manager := statusManager(ds); { // it takes precedence, because the conditions can be left from another controller
 	case manager == stockManager:
 		return ByNobody
-	case manager == ownManager, reports && !IsSteered(ds):
+	case manager == ownManager, reportsRollout(ds) && !IsSteered(ds):
 		return ByController
 	case showsProblem(ds, NotOnDelete):
 		return ByNobody
@@ -72,6 +69,24 @@ func statusManager(ds *appsv1.DaemonSet) string {
 	return last.Manager
 }
 
+func reportsRollout(ds *appsv1.DaemonSet) bool {
+	return condition.IsTrue(ds, Reconciling) || condition.IsTrue(ds, Stalled) || condition.IsTrue(ds, daemonset.RolledOut)
+}
+
+// HasOwnPolicy reports whether the follower has a rollout policy that is not in [policy.Annotation], as an operator can have in
+// its code or in a custom resource. Only the conditions and the record then show how far an update is.
+func HasOwnPolicy(ds *appsv1.DaemonSet) bool {
+	switch FollowerOf(ds) {
+	case BySteering:
+		return !IsRequested(ds)
+	case ByController: // examples/controller has no policy of its own, and a pause alone causes conditions too
+		annotated := metav1.HasAnnotation(ds.ObjectMeta, policy.Annotation) || metav1.HasAnnotation(ds.ObjectMeta, policy.PausedAnnotation)
+		return reportsRollout(ds) && !annotated && statusManager(ds) != ownManager
+	default:
+		return false
+	}
+}
+
 func showsProblem(ds *appsv1.DaemonSet, problem Phase) bool {
 	return condition.Of(ds, Stalled).Reason == string(problem)
 }
@@ -87,18 +102,18 @@ func ProgramOptions() daemonset.Options {
 //
 //   - If no program follows a policy in the annotations, the options have none.
 //   - If the follower is unknown, the policy applies.
-//   - If a program steers with a policy that neither the DaemonSet nor the options contain, outdated nodes wait with [UnknownPolicy].
+//   - If the follower has its own policy, and the options do not contain it, outdated nodes wait with [UnknownPolicy].
 //
 // A policy that does not come from annotations always applies, because the caller asks what it would do.
 func Assume(ds *appsv1.DaemonSet, o daemonset.Options) (_ daemonset.Options, note string) {
 	switch follower := FollowerOf(ds); {
-	case ds == nil, follower == ByController:
 	case hidesPolicy(ds, o):
 		o.Policy = policy.ForAll(rollout.Policy{Update: func(rollout.Progress, time.Time) rollout.Pace {
 			return rollout.Pace{Partition: rollout.AllNodes, Reason: UnknownPolicy}
 		}})
-		note = fmt.Sprintf("%s has its own rollout policy, so the next nodes to update are unknown", condition.Steerer(ds))
-	case o.Steer, ds.Spec.UpdateStrategy.Type == appsv1.OnDeleteDaemonSetStrategyType, !isFromAnnotations(ds, o):
+		note = fmt.Sprintf("%s has its own rollout policy, so the next nodes to update are unknown", condition.Reporter(ds))
+	case ds == nil, follower == ByController, o.Steer:
+	case ds.Spec.UpdateStrategy.Type == appsv1.OnDeleteDaemonSetStrategyType, !isFromAnnotations(ds, o):
 	case follower == ByNobody:
 		o.Policy = nil
 		note = "no program follows the rollout policy or a pause, because steering needs the update strategy OnDelete"
@@ -108,9 +123,9 @@ func Assume(ds *appsv1.DaemonSet, o daemonset.Options) (_ daemonset.Options, not
 	return o, note
 }
 
-// hidesPolicy reports whether a program steers with a policy that neither the DaemonSet nor the options contain.
+// hidesPolicy reports whether the follower has a policy that neither the DaemonSet nor the options contain.
 func hidesPolicy(ds *appsv1.DaemonSet, o daemonset.Options) bool {
-	if FollowerOf(ds) != BySteering || IsRequested(ds) {
+	if !HasOwnPolicy(ds) || o.Policy == nil && !IsSteered(ds) { // without a policy, the caller asks for the plan of Kubernetes
 		return false
 	}
 	unpaused := ds.DeepCopy()

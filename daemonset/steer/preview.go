@@ -28,8 +28,8 @@ func OptionsFor(ds *appsv1.DaemonSet, o daemonset.Options) Options {
 }
 
 // Preview returns what happens next to any DaemonSet, for people to read. It plans with the options of [Assume]. If a program
-// steers, the plan combines its changes with those of the DaemonSet controller. If the policy of that program is unknown, the plan
-// has none of its changes, and the phase and the message come from the conditions.
+// steers, the plan combines its changes with those of the DaemonSet controller. If the policy is unknown, no node starts to
+// update in the plan, and the phase and the message come from the conditions.
 func Preview(s daemonset.Snapshot, o daemonset.Options) (daemonset.Plan, error) {
 	ds := s.Objects.DaemonSet
 	hidden := hidesPolicy(ds, o)
@@ -39,18 +39,20 @@ func Preview(s daemonset.Snapshot, o daemonset.Options) (daemonset.Plan, error) 
 	if err != nil || plan.Reason != "" {
 		return plan, err
 	}
-	if FollowerOf(ds) != BySteering {
-		if plan.Rollout == nil && ds.Spec.UpdateStrategy.Type != appsv1.OnDeleteDaemonSetStrategyType && showsProblem(ds, NotOnDelete) {
-			plan.Rollout = &daemonset.Rollout{}
-			showProblem(plan.Rollout, ds)
+	switch follower := FollowerOf(ds); {
+	case follower == BySteering:
+		steering, err := previewSteering(s, OptionsFor(ds, o).PlanOptions(), hidden)
+		if err != nil {
+			return daemonset.Plan{}, err
 		}
-		return plan, nil
+		return Combine(plan, steering), nil
+	case hidden && plan.Rollout != nil:
+		showReport(&plan, &s.Objects)
+	case plan.Rollout == nil && ds.Spec.UpdateStrategy.Type != appsv1.OnDeleteDaemonSetStrategyType && showsProblem(ds, NotOnDelete):
+		plan.Rollout = &daemonset.Rollout{}
+		showProblem(plan.Rollout, ds)
 	}
-	steering, err := previewSteering(s, OptionsFor(ds, o).PlanOptions(), hidden)
-	if err != nil {
-		return daemonset.Plan{}, err
-	}
-	return Combine(plan, steering), nil
+	return plan, nil
 }
 
 // previewSteering returns the plan of the program that steers, as far as it is known.

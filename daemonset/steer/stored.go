@@ -34,7 +34,7 @@ func showReport(plan *daemonset.Plan, o *daemonset.Objects) {
 		r.Phase = rollout.Complete
 	}
 	if isOutOfDate(plan, o) {
-		r.Phase, r.Stalled, r.Message = rollout.Updating, false, fmt.Sprintf("The last change has no response yet from %s.", condition.Steerer(ds))
+		r.Phase, r.Stalled, r.Message = rollout.Updating, false, fmt.Sprintf("The last change has no response yet from %s.", condition.Reporter(ds))
 	}
 }
 

@@ -32,9 +32,12 @@ func IsTrue(ds *appsv1.DaemonSet, t appsv1.DaemonSetConditionType) bool {
 	return Of(ds, t).Status == corev1.ConditionTrue
 }
 
-// Steerer names the program that steers the DaemonSet, for people.
-func Steerer(ds *appsv1.DaemonSet) string {
-	if name := Of(ds, Steered).Message; name != "" {
+// Reporter names the program that writes the conditions of the DaemonSet, for people.
+func Reporter(ds *appsv1.DaemonSet) string {
+	switch name := Of(ds, Steered).Message; {
+	case !IsTrue(ds, Steered):
+		return "the DaemonSet controller"
+	case name != "":
 		return fmt.Sprintf("the program %.200q", name)
 	}
 	return "the program that steers"
