@@ -109,6 +109,18 @@ const (
 	// Only the options of package fit require and exclude labels in this way.
 	NodeLabelPresence Code = "NodeLabelPresence"
 
+	// OSMismatch means that spec.os or the pod's label kubernetes.io/os names another operating system than
+	// that of the node. The scheduler ignores this, and the kubelet rejects the pod.
+	OSMismatch Code = "OSMismatch"
+
+	// NodeFeatureMissing means that the pod needs a feature that is not in status.declaredFeatures of
+	// the node. There is one finding for each feature.
+	NodeFeatureMissing Code = "NodeFeatureMissing"
+
+	// FitUnknown means that the input does not show whether the node has a device or a feature that
+	// the pod needs. The pod may fit; see package fit.
+	FitUnknown Code = "FitUnknown"
+
 	// VolumeConflict means that another pod on the node uses the same disk, and they cannot share
 	// it.
 	VolumeConflict Code = "VolumeConflict"
@@ -146,7 +158,8 @@ const (
 func (c Code) Decision() Decision {
 	switch c {
 	case NodeShuttingDown, InsufficientResources, InvalidRequest, VolumeConflict, VolumeZoneMismatch, VolumeCountExceeded,
-		NodeMemoryPressure, NodeDiskPressure, NodePIDPressure, NodeNotReady, NodeNetworkUnavailable:
+		NodeMemoryPressure, NodeDiskPressure, NodePIDPressure, NodeNotReady, NodeNetworkUnavailable,
+		OSMismatch, NodeFeatureMissing, FitUnknown:
 		return Suspend
 	case UntoleratedNoScheduleTaint:
 		return Keep

@@ -40,6 +40,15 @@ func fitSentences(code placement.Code) (means, next string) {
 	case placement.NodeLabelPresence:
 		return "The controller requires or excludes a label of the node.",
 			"To resolve this, change the label or the options of the controller."
+	case placement.OSMismatch:
+		return "The kubelet rejects pods for another operating system.",
+			"To resolve this, add a node selector for kubernetes.io/os to the pod template, or correct the system that it names."
+	case placement.NodeFeatureMissing:
+		return "The pod needs a feature that the node lacks.",
+			"To resolve this, upgrade the kubelet and enable the feature, or remove its use from the pod template."
+	case placement.FitUnknown:
+		return "It is unknown whether the node has a device or a feature that the pod needs.",
+			"To find out, read the status of the node, and run kubectl get deviceclasses,resourceslices."
 	case placement.VolumeConflict:
 		return "Another pod on the node uses a disk that the pods cannot share.",
 			"To resolve this, use another disk, or remove the other pod from the node."

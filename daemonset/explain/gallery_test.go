@@ -148,9 +148,11 @@ func crowdedNode(t *testing.T) []explain.Finding {
 			Name:  "agent",
 			Ports: []corev1.ContainerPort{{HostPort: 443, ContainerPort: 443}},
 			Resources: corev1.ResourceRequirements{Requests: corev1.ResourceList{
-				"example.com/gpu": quantity("2"), "gpu": quantity("-1"),
+				"example.com/gpu": quantity("2"), "gpu": quantity("-1"), "example.com/fpga": quantity("1"),
 			}},
+			RestartPolicyRules: []corev1.ContainerRestartRule{{Action: corev1.ContainerRestartRuleActionRestartAllContainers}},
 		}},
+		OS:      &corev1.PodOS{Name: corev1.Windows},
 		Volumes: []corev1.Volume{disk, attached("one"), attached("two"), claimed},
 	}
 	condition := func(kind corev1.NodeConditionType, status corev1.ConditionStatus) corev1.NodeCondition {
@@ -159,6 +161,7 @@ func crowdedNode(t *testing.T) []explain.Finding {
 	node := &corev1.Node{
 		ObjectMeta: metav1.ObjectMeta{Name: "crowded", Labels: map[string]string{corev1.LabelTopologyZone: "a"}},
 		Status: corev1.NodeStatus{
+			NodeInfo:    corev1.NodeSystemInfo{OperatingSystem: "linux", KubeletVersion: "v1.37.2"},
 			Allocatable: corev1.ResourceList{"example.com/gpu": quantity("1"), corev1.ResourcePods: quantity("10"), "attachable-volumes-azure-disk": quantity("1")},
 			Conditions: []corev1.NodeCondition{
 				condition(corev1.NodeReady, corev1.ConditionFalse), condition(corev1.NodeMemoryPressure, corev1.ConditionTrue),

@@ -13,12 +13,28 @@
 // prevent all other pods. Memory pressure prevents only best-effort pods that do not tolerate it, and daemon pods tolerate
 // it by default. For ordinary pods, set [placement.Options.NoDaemonTolerations] and [Options.CriticalResources].
 //
+// The node must have the operating system of spec.os, if it names its own in its status or in the label kubernetes.io/os.
+// It must declare the features for restart rules with RestartAllContainers, for hostNetwork with hostUsers false, and for
+// bindMountOptions. An old kubelet declares none, so the scheduler refuses its node for such pods.
+//
+// # Unknown answers
+//
+// A pod requests example.com/gpu, and a node lists none. The pod can still fit, because a DeviceClass can supply the
+// resource. The finding is then [placement.FitUnknown], unless [Options.DeviceClasses] or the replaced pod shows the answer.
+// A needed feature is unknown too, if the node has neither declared features nor a kubelet version.
+//
+// The decision is Suspend, because the kubelet would start a bound pod without its device. Callers that leave the binding to
+// kube-scheduler can ignore these findings.
+//
+// # Limits
+//
 // The package does not check pod affinity, topology spread constraints and these three features of
 // the scheduler:
 //
 //   - CSI migration. A gcePersistentDisk and similar volumes count against the limit of their own kind.
 //   - Ephemeral volumes of the template, because their claims do not exist before the pod.
 //   - Dynamic resource allocation. A pod with spec.resourceClaims waits until another controller allocates them.
+//     The free devices of a class are not counted.
 package fit
 
 import (
@@ -26,6 +42,7 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+	resourcev1 "k8s.io/api/resource/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
@@ -41,6 +58,15 @@ type Options struct {
 
 	// Namespace is the namespace of the pods and of their persistent volume claims.
 	Namespace string
+
+	// PodLabels are the labels of the template. The kubelet rejects a pod whose label kubernetes.io/os names another system.
+	PodLabels map[string]string
+
+	// DeviceClasses are all device classes of the cluster. Their extended resources are not checked on a node that lists none,
+	// so the caller or kube-scheduler must allocate the devices. Nil means that the classes are unknown, and an empty list
+	// that there are none. Nil elements are ignored. Plans and footprints ignore this field, because the
+	// controller allocates no devices.
+	DeviceClasses []*resourcev1.DeviceClass
 
 	// PersistentVolumes are the volumes that claims are bound to. Without the volume of a claim, a
 	// Matcher cannot check its zone, its limit on the node, and whether only one pod may use it.
@@ -73,6 +99,7 @@ type Matcher struct {
 	critical                bool
 	stoppedByMemoryPressure bool // memory pressure prevents the pod
 	hostNetwork             bool
+	systems, features       []need
 	ports                   []hostPort
 	disks                   []disk
 	claimed                 []claimedVolume
@@ -98,6 +125,8 @@ func NewMatcher(spec *corev1.PodSpec, options Options) *Matcher {
 		critical:                isCritical(spec),
 		stoppedByMemoryPressure: isBestEffort(spec) && (options.NodeConditions || !toleratesMemoryPressure(spec, options.Placement)),
 		hostNetwork:             spec.HostNetwork,
+		systems:                 neededSystems(spec, options.PodLabels),
+		features:                neededFeatures(spec),
 		ports:                   hostPorts(spec),
 		disks:                   disksOf(spec.Volumes, options.Namespace, ""),
 		volumes:                 volumesByClaim(options.PersistentVolumes),
@@ -128,10 +157,12 @@ func (m *Matcher) Err() error { return m.placement.Err() }
 //
 // The decision is the strictest one that follows from a finding. Suspend means that the node is
 // eligible, but that the pod does not fit now. Findings are about resources, host ports, the rules
-// of package placement, required and excluded labels, volumes and node conditions, in this order.
+// of package placement, required and excluded labels, operating system, features, volumes and node conditions, in this order.
 //
 // A taken host port gives Suspend, not Exclude, if a pod in own is ready. All other pods that claim the port must
 // then be pending and not older.
+//
+// A running pod in own leaves the devices in its status.extendedResourceClaimStatus to the new pod, if Options.DeviceClasses is nil.
 func (m *Matcher) Evaluate(node *corev1.Node, occupancy *Occupancy, own ...*corev1.Pod) placement.Result {
 	if node == nil {
 		return placement.Result{}
@@ -141,10 +172,11 @@ func (m *Matcher) Evaluate(node *corev1.Node, occupancy *Occupancy, own ...*core
 		others.Remove(pod)
 	}
 	findings := slices.Concat(
-		limit(m.checkResources(node, others.pods)),
+		m.checkResources(node, others.pods, own),
 		limit(m.checkHostPorts(others.pods)),
 		m.placement.Evaluate(node).Findings,
 		limit(m.checkLabels(node)),
+		m.checkSupport(node),
 		limit(m.checkVolumeConflicts(others.pods)),
 		limit(m.checkVolumeZones(node)),
 		limit(m.checkVolumeLimits(node, others.pods)),

@@ -145,7 +145,11 @@ func reference(spec *corev1.PodSpec, n *corev1.Node, pods, own []*corev1.Pod) (a
 			}
 			if v > 0 && used[name]+v > has {
 				schedule = false
-				note(placement.InsufficientResources, name)
+				if name == "example.com/gpu" && has == 0 {
+					note(placement.FitUnknown, "")
+				} else {
+					note(placement.InsufficientResources, name)
+				}
 			}
 		}
 	}
@@ -282,7 +286,7 @@ func TestEvaluateAgainstReference(t *testing.T) {
 	}
 	for _, what := range []string{
 		"Run", "Suspend", "Keep", "Exclude", "InsufficientResources", "HostPortTaken", "NodeMemoryPressure", "NodeDiskPressure", "NodePIDPressure",
-		"NodeSelectorMismatch", "UntoleratedNoScheduleTaint", "UntoleratedNoExecuteTaint",
+		"NodeSelectorMismatch", "UntoleratedNoScheduleTaint", "UntoleratedNoExecuteTaint", "FitUnknown",
 	} {
 		assert.Greater(t, occurred[what], 50, "%s is too rare", what)
 	}

@@ -28,9 +28,10 @@ func allocatable(node *corev1.Node) corev1.ResourceList {
 	return node.Status.Allocatable
 }
 
-// checkResources compares the requests of the template with what the other pods leave free.
-func (m *Matcher) checkResources(node *corev1.Node, others []*podUsage) []placement.Finding {
-	var findings []placement.Finding
+// checkResources compares the requests of the template with what the other pods leave free. Like the scheduler, it
+// counts a pod that has its devices from a class against the devices that the node lists.
+func (m *Matcher) checkResources(node *corev1.Node, others []*podUsage, own []*corev1.Pod) []placement.Finding {
+	var findings, unknown []placement.Finding
 	for _, request := range m.requests {
 		if problem := invalidRequest(request); problem != "" {
 			detail := text.Limit(string(request.name)) + " " + problem
@@ -45,20 +46,35 @@ func (m *Matcher) checkResources(node *corev1.Node, others []*podUsage) []placem
 		if request.value == 0 || request.value <= free {
 			continue
 		}
-		var users []placement.Holder
-		for _, other := range others {
-			if used := other.request(request.name); used > 0 {
-				users = append(users, other.holder(request.name, used))
+		if total <= 0 { // a device plugin that was removed leaves a zero
+			supplied, known := m.fromDeviceClass(request, node, own)
+			if !known {
+				detail := "the node lists no " + text.Limit(string(request.name)) + ", but a device class can supply it"
+				unknown = append(unknown, placement.Finding{Code: placement.FitUnknown, Field: requestsField, Detail: detail})
+			}
+			if supplied || !known {
+				continue
 			}
 		}
-		c := contention(request, free, total, users)
-		finding := placement.Finding{Code: placement.InsufficientResources, Contention: c, Detail: shortageText(c)}
-		if request.name != corev1.ResourcePods {
-			finding.Field = requestsField
-		}
-		findings = append(findings, finding)
+		findings = append(findings, shortage(request, free, total, others))
 	}
-	return findings
+	return append(limit(findings), limit(unknown)...)
+}
+
+// shortage returns the finding for a resource of which too little is free.
+func shortage(request amount, free, total int64, others []*podUsage) placement.Finding {
+	var users []placement.Holder
+	for _, other := range others {
+		if used := other.request(request.name); used > 0 {
+			users = append(users, other.holder(request.name, used))
+		}
+	}
+	c := contention(request, free, total, users)
+	finding := placement.Finding{Code: placement.InsufficientResources, Contention: c, Detail: shortageText(c)}
+	if request.name != corev1.ResourcePods {
+		finding.Field = requestsField
+	}
+	return finding
 }
 
 // invalidRequest returns why the API server rejects a request, or "" if it is valid.

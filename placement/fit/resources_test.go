@@ -47,8 +47,8 @@ func TestResources(t *testing.T) {
 			},
 		},
 		{
-			name: "unknown to the node", why: "a node without an entry for a resource has none of it",
-			spec: requesting("example.com/fpga", "1"), want: placement.Suspend,
+			name: "unknown to the node", why: "without device classes, a node without an entry for a resource has none of it",
+			spec: requesting("example.com/fpga", "1"), opts: classes(), want: placement.Suspend,
 			findings: []string{"InsufficientResources: example.com/fpga: 1 requested, 0 free of 0"},
 		},
 		{
