@@ -7,13 +7,17 @@ import (
 
 	"github.com/daemonplan/daemonplan/placement"
 	corev1 "k8s.io/api/core/v1"
+	resourcev1 "k8s.io/api/resource/v1"
 	"k8s.io/client-go/informers"
 	"k8s.io/client-go/kubernetes/fake"
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
+	"k8s.io/dynamic-resource-allocation/deviceclass/extendedresourcecache"
+	"k8s.io/klog/v2"
 	fwk "k8s.io/kube-scheduler/framework"
 	defaults "k8s.io/kubernetes/pkg/apis/core/v1"
 	"k8s.io/kubernetes/pkg/scheduler/framework"
 	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/feature"
+	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/nodedeclaredfeatures"
 	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/nodeports"
 	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/noderesources"
 	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/tainttoleration"
@@ -63,6 +67,14 @@ type usedClaims struct{ counts map[string]int }
 
 func (u *usedClaims) IsPVCUsedByPods(key string) bool { return u.counts[key] > 0 }
 
+// devices contains the part of dynamic resource allocation that the resource filter uses.
+type devices struct {
+	fwk.SharedDRAManager
+	classes *extendedresourcecache.ExtendedResourceCache
+}
+
+func (d devices) DeviceClassResolver() fwk.DeviceClassResolver { return d.classes }
+
 // NewFilters returns filters that need no scheduler.
 func NewFilters(ctx context.Context) (*Filters, error) {
 	f := &Filters{informers: informers.NewSharedInformerFactory(fake.NewClientset(), 0), used: &usedClaims{}}
@@ -79,7 +91,12 @@ func NewFilters(ctx context.Context) (*Filters, error) {
 	if err != nil {
 		return nil, err
 	}
+	declared, err := nodedeclaredfeatures.New(ctx, nil, h, feature.Features{EnableNodeDeclaredFeatures: true})
+	if err != nil {
+		return nil, err
+	}
 	f.plugins = []plugin{
+		{string(placement.NodeFeatureMissing), declared.(fwk.FilterPlugin)},
 		{"Taint", taints.(fwk.FilterPlugin)},
 		{"VolumeConflict", disks.(fwk.FilterPlugin)},
 		{"VolumeZone", zones.(fwk.FilterPlugin)},
@@ -93,6 +110,8 @@ type Input struct {
 	Node      *corev1.Node
 	OtherPods []*corev1.Pod
 	Claims    Claims
+
+	DeviceClasses []*resourcev1.DeviceClass // the filters do not allocate their devices
 }
 
 // Evaluate returns the sorted reasons why the pod does not fit. A reason is the name of a filter, or the name of a resource
@@ -112,7 +131,11 @@ func (f *Filters) Evaluate(ctx context.Context, in Input) ([]string, error) {
 	if err := f.fill(in.Claims); err != nil {
 		return nil, err
 	}
-	return f.run(ctx, asStored(in.Pod), info)
+	dra := devices{classes: extendedresourcecache.NewExtendedResourceCache(klog.FromContext(ctx))}
+	for _, class := range in.DeviceClasses {
+		dra.classes.OnAdd(class, true)
+	}
+	return f.run(ctx, asStored(in.Pod), info, dra)
 }
 
 // asStored returns a copy of the pod with the defaults of the API server. The defaults of the pod resources depend on the
@@ -141,9 +164,10 @@ func (f *Filters) fill(claims Claims) error {
 	return f.informers.Core().V1().PersistentVolumeClaims().Informer().GetStore().Replace(bound, "")
 }
 
-func (f *Filters) run(ctx context.Context, pod *corev1.Pod, info *framework.NodeInfo) ([]string, error) {
+func (f *Filters) run(ctx context.Context, pod *corev1.Pod, info *framework.NodeInfo, dra devices) ([]string, error) {
 	var found []string
-	for _, r := range noderesources.Fits(pod, info, nil, noderesources.ResourceRequestsOptions{EnablePodLevelResources: true}) {
+	options := noderesources.ResourceRequestsOptions{EnablePodLevelResources: true, EnableDRAExtendedResource: true}
+	for _, r := range noderesources.Fits(pod, info, dra, options) {
 		found = append(found, resourceLine(string(r.ResourceName), r.Requested, r.Capacity-r.Used, r.Capacity))
 	}
 	if !nodeports.Fits(pod, info) {

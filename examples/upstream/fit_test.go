@@ -9,6 +9,7 @@ import (
 	"github.com/daemonplan/daemonplan/placement/fit"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	resourcev1 "k8s.io/api/resource/v1"
 	utilfeature "k8s.io/apiserver/pkg/util/feature"
 	featuretesting "k8s.io/component-base/featuregate/testing"
 	"k8s.io/kubernetes/pkg/features"
@@ -92,7 +93,9 @@ func TestFitLikeStockScheduler(t *testing.T) {
 
 // reasons returns the findings in the form of Filters.Evaluate.
 func reasons(c *fitCase) []string {
-	fitter := fit.NewMatcher(&c.template, fit.Options{Namespace: c.pod.Namespace, PersistentVolumes: c.volumes.Volumes})
+	fitter := fit.NewMatcher(&c.template, fit.Options{
+		Namespace: c.pod.Namespace, PersistentVolumes: c.volumes.Volumes, DeviceClasses: []*resourcev1.DeviceClass{},
+	})
 	result := fitter.Evaluate(c.node, fit.NewOccupancy(c.others...))
 	var lines []string
 	for _, f := range result.Findings {
