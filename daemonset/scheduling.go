@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	resourcev1 "k8s.io/api/resource/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/daemonplan/daemonplan/placement"
@@ -36,7 +37,7 @@ func (r *rules) readsOtherPods() bool {
 // v1.12, the pods of the DaemonSet do not take space from their own replacements.
 func (c *cluster) readOtherPods() {
 	if c.fit == nil {
-		c.fit, c.blocked = c.ds.fitMatcher(c.options, &c.template.Spec), map[*node]blockedNode{}
+		c.fit, c.blocked = c.ds.fitMatcher(c.options, c.template), map[*node]blockedNode{}
 	}
 	if c.options.Occupancy != nil { // its results change without notice
 		c.markAllChanged()
@@ -54,19 +55,20 @@ func (c *cluster) readOtherPods() {
 // fitFor returns the matcher for the new pod of a node.
 func (e *evaluator) fitFor(n *node) *fit.Matcher {
 	if template := e.ds.customize(e.options, n.obj, e.template); template != nil {
-		return e.ds.fitMatcher(e.options, &template.Spec)
+		return e.ds.fitMatcher(e.options, template)
 	}
 	return e.fit
 }
 
-func (ds *daemonSet) fitMatcher(o Options, spec *corev1.PodSpec) *fit.Matcher {
+func (ds *daemonSet) fitMatcher(o Options, template *corev1.PodTemplateSpec) *fit.Matcher {
 	var options fit.Options
 	if o.Scheduling != nil {
 		options = *o.Scheduling
+		options.DeviceClasses = []*resourcev1.DeviceClass{} // only kube-scheduler allocates their devices
 	}
 	options.Placement = o.Placement
-	options.Namespace = ds.ref.Namespace
-	return fit.NewMatcher(spec, options)
+	options.Namespace, options.PodLabels = ds.ref.Namespace, template.Labels
+	return fit.NewMatcher(&template.Spec, options)
 }
 
 // loadOtherPods groups the other pods by node. If both lists contain a pod, the one in OtherPods counts.
@@ -199,8 +201,10 @@ func (e *evaluator) surgeFit(n *node) rollout.SurgeFit {
 	for _, pod := range own {
 		all.Add(pod)
 	}
-	switch {
-	case matcher.Decide(n.obj, all) == placement.Run:
+	// In doubt kube-scheduler decides about a second pod, because that keeps the old one.
+	prevents := func(f placement.Finding) bool { return f.Code != placement.FitUnknown || e.options.Scheduling != nil }
+	switch alongside := matcher.Evaluate(n.obj, all); {
+	case n.obj != nil && !slices.ContainsFunc(alongside.Findings, prevents):
 		return rollout.FitsAlongside
 	case matcher.Decide(n.obj, others, own...) == placement.Run:
 		return rollout.FitsAfterDelete

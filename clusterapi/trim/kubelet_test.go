@@ -15,3 +15,11 @@ func TestNodeKeepsKubeletVersion(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, &corev1.Node{Status: corev1.NodeStatus{NodeInfo: corev1.NodeSystemInfo{KubeletVersion: "v1.32.0"}}}, got)
 }
+
+// A node with a kubelet version and without the list would seem to lack all features.
+func TestNodeKeepsDeclaredFeatures(t *testing.T) {
+	node := &corev1.Node{Status: corev1.NodeStatus{DeclaredFeatures: []string{"VolumeBindMountOptions"}}}
+	got, err := trim.Object(node)
+	require.NoError(t, err)
+	require.Equal(t, node, got)
+}

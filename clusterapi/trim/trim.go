@@ -28,6 +28,7 @@ func Object(obj any) (any, error) {
 		trimmed := &corev1.Node{TypeMeta: o.TypeMeta, ObjectMeta: minimalMeta(&o.ObjectMeta)}
 		trimmed.CreationTimestamp, trimmed.Labels, trimmed.Spec.Taints = o.CreationTimestamp, o.Labels, o.Spec.Taints
 		trimmed.Status.Conditions, trimmed.Status.NodeInfo.KubeletVersion = nodeConditions(o), o.Status.NodeInfo.KubeletVersion
+		trimmed.Status.DeclaredFeatures = o.Status.DeclaredFeatures // with only the kubelet version, the node would seem to have none
 		return trimmed, nil
 	case *appsv1.DaemonSet:
 		trimmed := *o

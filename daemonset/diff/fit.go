@@ -28,7 +28,8 @@ type Shortage struct {
 	Pods  []string `json:"pods,omitempty"`  // the preempted pods, as namespace/name
 }
 
-// CheckFit checks resources, the pod limit, host ports and node pressure for the new pods of the snapshot after a change.
+// CheckFit checks resources, the pod limit, host ports, node pressure, the operating system and declared features.
+// It checks the new pods of the snapshot after a change. Devices that can come from a device class give a note.
 // It counts Objects.OtherPods. Without a DaemonSet, the result is empty. The error is that of [daemonset.Compute].
 func CheckFit(after daemonset.Snapshot, o daemonset.Options) (Fit, error) {
 	s, err := newSide(after, o)
@@ -42,7 +43,9 @@ func CheckFit(after daemonset.Snapshot, o daemonset.Options) (Fit, error) {
 	after.Objects.Pods = slices.DeleteFunc(slices.Clone(after.Objects.Pods), isPull)
 	after.Objects.OtherPods = slices.DeleteFunc(slices.Clone(after.Objects.OtherPods), isPull)
 	cluster := capacity.New(after, s.ownsPod())
-	pod := cluster.ForTemplate(&inspect.Template(s.ds, &s.plan).Spec)
+	cluster.NoScheduler = o.Scheduling != nil
+	common := inspect.Template(s.ds, &s.plan)
+	pod := cluster.ForTemplate(common.Labels, &common.Spec)
 	surges := s.strategy().MaxSurge > 0 && o.Surge != daemonset.SurgeOrReplace
 	var f Fit
 	for i := range s.plan.Nodes {
@@ -52,9 +55,9 @@ func CheckFit(after daemonset.Snapshot, o daemonset.Options) (Fit, error) {
 		}
 		node := s.Nodes[report.Name]
 		if o.CustomizePod != nil {
-			template := inspect.Template(s.ds, &s.plan).DeepCopy()
+			template := common.DeepCopy()
 			o.CustomizePod(node, template)
-			pod = cluster.ForTemplate(&template.Spec)
+			pod = cluster.ForTemplate(template.Labels, &template.Spec)
 		}
 		var beside []*corev1.Pod
 		if surges {

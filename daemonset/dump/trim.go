@@ -72,6 +72,9 @@ func trimSpec(spec *corev1.PodSpec) {
 	for _, containers := range [][]corev1.Container{spec.InitContainers, spec.Containers} {
 		for i, c := range containers {
 			containers[i] = corev1.Container{Name: c.Name, Image: c.Image, Ports: c.Ports, Resources: c.Resources, RestartPolicy: c.RestartPolicy}
+			if spec.NodeName == "" { // the scheduler has yet to find a node with the features that these fields need
+				containers[i].RestartPolicyRules, containers[i].VolumeMounts = c.RestartPolicyRules, c.VolumeMounts
+			}
 		}
 	}
 	var disks []corev1.Volume

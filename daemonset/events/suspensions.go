@@ -89,7 +89,7 @@ func occupiedNode(pod *corev1.Pod) (node string, ok bool) {
 	return placement.TargetNode(pod)
 }
 
-// NodeChanged returns the DaemonSets that wait on a node whose allocatable resources or conditions change.
+// NodeChanged returns the DaemonSets that wait on a node whose allocatable resources, conditions, declared features or system information change.
 // [DaemonSetIndex.NodeChanged] handles labels and taints.
 func (s *Suspensions) NodeChanged(prev, cur *corev1.Node) []types.NamespacedName {
 	if prev == nil || cur == nil {
@@ -97,6 +97,7 @@ func (s *Suspensions) NodeChanged(prev, cur *corev1.Node) []types.NamespacedName
 	}
 	sameCondition := func(a, b corev1.NodeCondition) bool { return a.Type == b.Type && a.Status == b.Status }
 	if equality.Semantic.DeepEqual(prev.Status.Allocatable, cur.Status.Allocatable) &&
+		slices.Equal(prev.Status.DeclaredFeatures, cur.Status.DeclaredFeatures) && equality.Semantic.DeepEqual(prev.Status.NodeInfo, cur.Status.NodeInfo) &&
 		slices.EqualFunc(prev.Status.Conditions, cur.Status.Conditions, sameCondition) {
 		return nil
 	}

@@ -77,6 +77,15 @@ func TestSuspensionsNodeChanged(t *testing.T) {
 	assert.Equal(t, want, suspensions.NodeChanged(prev, node("1000m", corev1.ConditionFalse)))
 	assert.Equal(t, want, suspensions.NodeChanged(prev, node("2", corev1.ConditionTrue)))
 
+	for name, change := range map[string]func(*corev1.NodeStatus){
+		"features": func(s *corev1.NodeStatus) { s.DeclaredFeatures = []string{"VolumeBindMountOptions"} },
+		"system":   func(s *corev1.NodeStatus) { s.NodeInfo.OperatingSystem = "linux" },
+	} {
+		cur := prev.DeepCopy()
+		change(&cur.Status)
+		assert.Equal(t, want, suspensions.NodeChanged(prev, cur), name)
+	}
+
 	heartbeat := node("1", corev1.ConditionTrue)
 	heartbeat.Status.Conditions[0].LastHeartbeatTime = metav1.Now()
 	assert.Empty(t, suspensions.NodeChanged(prev, heartbeat), "the quantity is the same, and heartbeats do not count")

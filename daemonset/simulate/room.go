@@ -9,6 +9,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/capacity"
+	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 )
 
 // maxRejections is how many pods a kubelet fails. The next one never starts and stands for all later ones, so that the
@@ -20,11 +21,11 @@ func (s *simulation) demandOf(p *pod) *capacity.Pod {
 	switch hash := p.obj.Labels[appsv1.ControllerRevisionHashLabelKey]; {
 	case p.demand != nil:
 	case p.number == 0:
-		p.demand = s.room.ForPod(&p.obj.Spec)
+		p.demand = s.room.ForPod(p.obj.Labels, &p.obj.Spec)
 	case s.demands[hash] != nil && s.options.Plan.CustomizePod == nil:
 		p.demand = s.demands[hash]
 	default:
-		p.demand = s.room.ForTemplate(&p.obj.Spec)
+		p.demand = s.room.ForTemplate(p.obj.Labels, &p.obj.Spec)
 		s.demands[hash] = p.demand
 	}
 	return p.demand
@@ -123,7 +124,8 @@ func (s *simulation) preempt(p *pod, victims []*corev1.Pod) {
 // capacityAtEnd returns Result.Capacity.
 func (s *simulation) capacityAtEnd(plan daemonset.Plan) Capacity {
 	var c Capacity
-	template := s.room.ForTemplate(s.template)
+	s.room.NoScheduler = s.options.Plan.Scheduling != nil
+	template := s.room.ForTemplate(inspect.Template(s.planner.DaemonSet(), &plan).Labels, s.template)
 	for _, n := range s.nodes {
 		if len(n.victims) > 0 {
 			slices.Sort(n.victims)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	resourcev1 "k8s.io/api/resource/v1"
 
 	"github.com/daemonplan/daemonplan/placement"
 	"github.com/daemonplan/daemonplan/placement/fit"
@@ -56,15 +57,15 @@ type Pod struct {
 }
 
 // ForTemplate is ForPod for a pod that does not exist yet. It adds what admission has added to the pods of the snapshot.
-func (c *Cluster) ForTemplate(spec *corev1.PodSpec) *Pod {
+func (c *Cluster) ForTemplate(labels map[string]string, spec *corev1.PodSpec) *Pod {
 	if class := spec.RuntimeClassName; class != nil && spec.Overhead == nil && c.admission.runtimes[*class] == nil {
 		c.notes["No pod in the input shows the overhead of the runtime class "+*class+". It is assumed to have none."] = true
 	}
-	return c.ForPod(c.admission.admit(spec))
+	return c.ForPod(labels, c.admission.admit(spec))
 }
 
 // ForPod returns a Pod for a spec that has passed admission. With a node name, only the kubelet decides.
-func (c *Cluster) ForPod(spec *corev1.PodSpec) *Pod {
+func (c *Cluster) ForPod(labels map[string]string, spec *corev1.PodSpec) *Pod {
 	c.noteOtherPods()
 	hasPodAffinity := spec.Affinity != nil && (spec.Affinity.PodAffinity != nil || spec.Affinity.PodAntiAffinity != nil)
 	hasClaim := slices.ContainsFunc(spec.Volumes, func(v corev1.Volume) bool { return v.PersistentVolumeClaim != nil || v.Ephemeral != nil })
@@ -73,9 +74,13 @@ func (c *Cluster) ForPod(spec *corev1.PodSpec) *Pod {
 	}
 	anywhere := *spec
 	anywhere.NodeName, anywhere.NodeSelector, anywhere.Affinity, anywhere.Volumes = "", nil, nil, nil
+	options := fit.Options{CriticalResources: true, PodLabels: labels}
+	if c.NoScheduler {
+		options.DeviceClasses = []*resourcev1.DeviceClass{}
+	}
 	requests := fit.Requests(spec)
 	return &Pod{
-		cluster: c, spec: spec, matcher: fit.NewMatcher(&anywhere, fit.Options{CriticalResources: true}),
+		cluster: c, spec: spec, matcher: fit.NewMatcher(&anywhere, options),
 		requests: requests, resources: slices.Sorted(maps.Keys(requests)),
 	}
 }
@@ -86,9 +91,12 @@ func (p *Pod) Spec() *corev1.PodSpec { return p.spec }
 // Check returns what happens to the pod on an eligible node. The pods in beside are those of the DaemonSet that stay there,
 // such as the old pod during a surge.
 func (p *Pod) Check(node *corev1.Node, beside ...*corev1.Pod) Answer {
+	if p.spec.OS != nil && node.Status.NodeInfo.OperatingSystem == "" && node.Labels[corev1.LabelOSStable] == "" {
+		p.cluster.notes["The input lacks the operating system of some nodes. It is assumed to be that of spec.os."] = true
+	}
 	pods := p.rivals(node, p.neighbors(node, beside))
 	used := fit.NewOccupancy(pods...)
-	lacks, pressure := p.evaluate(node, used)
+	lacks, refusals := p.evaluate(node, used)
 	var a Answer
 	if len(lacks) > 0 {
 		after := p.awaitTerminating(node, used)
@@ -100,8 +108,10 @@ func (p *Pod) Check(node *corev1.Node, beside ...*corev1.Pod) Answer {
 	switch {
 	case a.Result == NoRoom && p.spec.NodeName != "":
 		a.Result = Rejected
-	case a.Result != NoRoom && len(pressure) > 0:
-		a.Result, a.Findings = Rejected, pressure
+	case len(refusals) > 0 && p.spec.NodeName != "": // the kubelet checks these before it preempts
+		a = Answer{Result: Rejected, Findings: refusals}
+	case a.Result != NoRoom && len(refusals) > 0:
+		a.Result, a.Findings = Rejected, refusals
 	}
 	return a
 }
@@ -130,12 +140,17 @@ func (p *Pod) awaitTerminating(node *corev1.Node, used *fit.Occupancy) (gone tim
 	return gone
 }
 
-// evaluate returns the findings about room, and those about node pressure.
-func (p *Pod) evaluate(node *corev1.Node, used *fit.Occupancy) (lacks, pressure []placement.Finding) {
+// evaluate returns the findings that stop the scheduler, and those that only the kubelet checks.
+func (p *Pod) evaluate(node *corev1.Node, used *fit.Occupancy) (lacks, refusals []placement.Finding) {
 	for _, f := range p.matcher.Evaluate(node, used).Findings {
 		switch {
-		case f.Code == placement.NodeDiskPressure || f.Code == placement.NodePIDPressure || f.Code == placement.NodeMemoryPressure:
-			pressure = append(pressure, f)
+		case f.Code == placement.NodeDiskPressure || f.Code == placement.NodePIDPressure || f.Code == placement.NodeMemoryPressure,
+			f.Code == placement.OSMismatch:
+			refusals = append(refusals, f)
+		case f.Code == placement.NodeFeatureMissing:
+			lacks = append(lacks, f)
+		case f.Code == placement.FitUnknown:
+			p.cluster.notes["The pod is assumed to fit where "+f.Detail+"."] = true
 		case f.Contention == nil:
 		case f.Code == placement.InsufficientResources && !shows(node, corev1.ResourceName(f.Contention.Subject)):
 			p.cluster.unknownNodes[node.Name] = true
@@ -143,10 +158,11 @@ func (p *Pod) evaluate(node *corev1.Node, used *fit.Occupancy) (lacks, pressure 
 			lacks = append(lacks, f)
 		}
 	}
-	return lacks, pressure
+	return lacks, refusals
 }
 
-// shows reports whether the amount of a resource is known. A node that lists resources has no other devices or huge pages.
+// shows reports whether the amount of a resource is known. A node that lists resources has no other huge pages.
+// Package fit has already decided whether a device is unknown.
 func shows(node *corev1.Node, name corev1.ResourceName) bool {
 	list := node.Status.Allocatable
 	if list == nil {

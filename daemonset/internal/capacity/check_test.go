@@ -32,10 +32,13 @@ func TestCheck(t *testing.T) {
 		critical = "priorityClassName: system-node-critical, "
 		pressure = "conditions: [{type: DiskPressure, status: 'True'}], allocatable: {cpu: 2, pods: 9}"
 		port     = "hostNetwork: true, containers: [{name: a, ports: [{containerPort: 80}]}], "
+		modern   = "allocatable: {cpu: 2, pods: 9}, nodeInfo: {kubeletVersion: v1.37.2, operatingSystem: linux}"
+		feature  = "hostNetwork: true, hostUsers: false, "
+		windows  = "os: {name: windows}, "
 		own      = "metadata: {name: own}, "
 	)
 	on := func(spec string) string { return "spec: {nodeName: node, " + spec + "}, " }
-	half, all := on(cpu("1")), cpu("2")
+	half, all, gpu := on(cpu("1")), cpu("2"), cpu("1, a.example/gpu: 1")
 	for name, tt := range map[string]struct {
 		spec, node string
 		pods       []string
@@ -53,7 +56,17 @@ func TestCheck(t *testing.T) {
 		"nominated":             {spec: all, pods: []string{"spec: {" + all + "}, status: {nominatedNodeName: node}"}, want: capacity.NoRoom},
 		"host port":             {spec: port, pods: []string{on(port)}, want: capacity.NoRoom, text: "host port TCP"},
 		"unknown size":          {spec: all, node: "allocatable: {pods: 9}", want: capacity.Fits, text: "resources of 1 node"},
-		"no device":             {spec: cpu("1, a.example/gpu: 1"), want: capacity.NoRoom},
+		"no device":             {spec: gpu, node: "allocatable: {cpu: 2, pods: 9}, nodeInfo: {kubeletVersion: v1.33.0}", want: capacity.NoRoom},
+		"unknown device":        {spec: gpu, text: "assumed to fit where the node lists no a.example/gpu"},
+		"unknown and too large": {spec: cpu("3, a.example/gpu: 1"), want: capacity.NoRoom, text: "insufficient cpu"},
+		"no huge pages":         {spec: cpu("1, hugepages-2Mi: 2Mi"), want: capacity.NoRoom},
+		"no feature":            {spec: feature + critical, node: modern, pods: []string{half}, want: capacity.NoRoom, text: "UserNamespacesHostNetworkSupport[]"},
+		"bound without feature": {spec: feature + critical + "nodeName: node", node: modern, want: capacity.Rejected},
+		"unknown feature":       {spec: feature, text: "assumed to fit where no kubelet has reported"},
+		"unknown system":        {spec: windows, text: "operating system of some nodes"},
+		"other system":          {spec: windows, node: modern, want: capacity.Rejected, text: `"windows"`},
+		"preempts in vain":      {spec: windows + all + critical, node: modern, pods: []string{half}, want: capacity.Rejected, text: "[p0]"},
+		"bound to other system": {spec: windows + all + critical + "nodeName: node", node: modern, pods: []string{half}, want: capacity.Rejected, text: `"linux"[]`},
 		"critical is too large": {spec: cpu("8") + critical, pods: []string{half}, want: capacity.NoRoom},
 		"lowest priority goes":  {spec: cpu("1") + critical, pods: []string{half, on(cpu("1") + "priority: 5")}, want: capacity.Preempts, text: "[p0]"},
 		"static":                {spec: all + critical, pods: []string{half + "metadata: {annotations: {kubernetes.io/config.mirror: x}}"}, want: capacity.NoRoom},
@@ -84,7 +97,7 @@ func TestCheck(t *testing.T) {
 			s := daemonset.Snapshot{Objects: o, Now: time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)}
 			c := capacity.New(s, func(p *corev1.Pod) bool { return p.Name == "own" })
 			node := parse[corev1.Node](t, "metadata: {name: node}, status: {"+cmp.Or(tt.node, "allocatable: {cpu: 2, pods: 9}")+"}")
-			a := c.ForTemplate(parse[corev1.PodSpec](t, tt.spec)).Check(node)
+			a := c.ForTemplate(nil, parse[corev1.PodSpec](t, tt.spec)).Check(node)
 			var victims []string
 			for _, pod := range a.Victims {
 				victims = append(victims, pod.Name)

@@ -1,5 +1,6 @@
 // Package capacity predicts what kube-scheduler and the kubelet of Kubernetes v1.37.2 do with a new daemon pod.
-// It checks resources, the pod limit, host ports and node pressure. Its types are not safe for concurrent use.
+// It checks resources, the pod limit, host ports, node pressure, the operating system and declared features.
+// Its types are not safe for concurrent use.
 package capacity
 
 import (
@@ -17,6 +18,8 @@ import (
 
 // Cluster contains the pods of other owners, and what admission has added to pods.
 type Cluster struct {
+	NoScheduler bool // the controller binds its own pods, so they get no devices from a class
+
 	now       time.Time
 	others    map[string][]*corev1.Pod // by node; a pod can occur twice
 	admission admission
