@@ -47,7 +47,7 @@ type Options struct {
 	CustomizePod func(node *corev1.Node, template *corev1.PodTemplateSpec)
 	// Scheduling makes the controller schedule its own pods, as in Kubernetes v1.12. It creates only
 	// pods that fit, and binds them to their nodes. If it is nil, kube-scheduler does that.
-	// Its fields Placement and Namespace are ignored.
+	// Its fields Placement, Namespace, PodLabels and DeviceClasses are ignored.
 	Scheduling *fit.Options
 	// Occupancy returns what the pods on a node use. If it is nil, every plan counts the pods in
 	// Objects.OtherPods.

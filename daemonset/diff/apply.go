@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 
+	"github.com/daemonplan/daemonplan/daemonset/internal/defaults"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
 )
 
@@ -31,7 +32,7 @@ func Apply(stored, manifest *appsv1.DaemonSet) (*appsv1.DaemonSet, error) {
 		return nil, errors.New("diff: the manifest is nil")
 	}
 	applied := manifest.DeepCopy()
-	setDefaults(applied)
+	defaults.Set(applied)
 	applied.Status = appsv1.DaemonSetStatus{}
 	if stored == nil {
 		applied.UID, applied.ResourceVersion, applied.Generation = "", "", 1
@@ -48,7 +49,7 @@ func Apply(stored, manifest *appsv1.DaemonSet) (*appsv1.DaemonSet, error) {
 func update(stored, sent *appsv1.DaemonSet) *appsv1.DaemonSet {
 	applied := stored.DeepCopy()
 	applied.TypeMeta, applied.Labels, applied.Annotations, applied.Spec = sent.TypeMeta, sent.Labels, sent.Annotations, sent.Spec
-	setDefaults(applied)
+	defaults.Set(applied)
 	if generation, ok := stored.Annotations[appsv1.DeprecatedTemplateGeneration]; ok {
 		applied.Annotations = merge(applied.Annotations, map[string]string{appsv1.DeprecatedTemplateGeneration: generation}, notIn(nil))
 	}
@@ -56,7 +57,7 @@ func update(stored, sent *appsv1.DaemonSet) *appsv1.DaemonSet {
 		applied.Status.Conditions = nil
 	}
 	before := stored.DeepCopy()
-	setDefaults(before)
+	defaults.Set(before)
 	if !equality.Semantic.DeepEqual(before.Spec.Template, applied.Spec.Template) {
 		raiseTemplateGeneration(applied, stored)
 	}

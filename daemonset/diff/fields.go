@@ -11,6 +11,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
+	"github.com/daemonplan/daemonplan/daemonset/internal/defaults"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 )
 
@@ -36,7 +37,7 @@ func fields(before, after *appsv1.DaemonSet) []Field {
 // specValue returns the spec with defaults as a JSON value. If the spec has no JSON form, the value is empty.
 func specValue(ds *appsv1.DaemonSet) map[string]any {
 	ds = ds.DeepCopy()
-	setDefaults(ds)
+	defaults.Set(ds)
 	value, _ := runtime.DefaultUnstructuredConverter.ToUnstructured(&ds.Spec)
 	return value
 }

@@ -1,6 +1,7 @@
 package diff
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 	kjson "k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/apimachinery/pkg/util/strategicpatch"
 
+	"github.com/daemonplan/daemonplan/daemonset/internal/defaults"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
 )
@@ -85,7 +87,7 @@ func threeWay(stored *appsv1.DaemonSet, last, manifest []byte) (ds *appsv1.Daemo
 		}
 	}()
 	stored = stored.DeepCopy()
-	setDefaults(stored)
+	defaults.Set(stored)
 	current, err := json.Marshal(stored)
 	if err != nil {
 		return nil, err
@@ -136,7 +138,7 @@ func keepAdded(template, patched *corev1.PodTemplateSpec) {
 			if slices.ContainsFunc(ports[c.Name], func(p corev1.ContainerPort) bool {
 				return p.HostPort == port.ContainerPort && p.Protocol == port.Protocol
 			}) {
-				fill(&c.Ports[i].HostPort, port.ContainerPort)
+				c.Ports[i].HostPort = cmp.Or(port.HostPort, port.ContainerPort)
 			}
 		}
 	}

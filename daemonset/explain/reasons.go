@@ -132,7 +132,7 @@ func policySentences(reason daemonset.Reason) (means, next string) {
 	case daemonset.InvalidPolicy:
 		return "The rollout policy of the DaemonSet is invalid, so no node starts to update.",
 			"Correct the policy. The events of the DaemonSet contain the error."
-	case daemonset.Reason(steer.UnknownPolicy):
+	case daemonset.Reason(steer.ProgramDecides):
 		return "The pod is outdated. A program chooses the next nodes by its own rollout policy, which the DaemonSet does not show.",
 			"The conditions of the DaemonSet show the phase. To see why each node waits, pass the policy with -policy."
 	case daemonset.PartitionReached:

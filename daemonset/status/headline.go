@@ -8,6 +8,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
+	"github.com/daemonplan/daemonplan/daemonset/steer"
 	"github.com/daemonplan/daemonplan/placement"
 	"github.com/daemonplan/daemonplan/rollout"
 )
@@ -61,6 +62,9 @@ func (e *evaluation) rolloutCause() string {
 	}
 	if r := e.plan.Rollout; r != nil && (r.Stalled || r.Phase == rollout.AwaitingApproval || r.Phase == rollout.AwaitingAnalysis) {
 		return string(r.Phase)
+	}
+	if r := e.plan.Rollout; r != nil && r.Reason == steer.ProgramDecides && e.report.Phase == Waiting && r.Phase != rollout.Updating {
+		return string(r.Phase) // the reasons of the nodes cannot show it
 	}
 	return ""
 }

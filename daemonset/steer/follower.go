@@ -31,8 +31,8 @@ const (
 	ownManager   = "daemonplan-controller" // see examples/controller/command/connect.go
 )
 
-// UnknownPolicy is the reason of outdated nodes if [HasOwnPolicy] is true, and the caller does not pass that policy.
-const UnknownPolicy rollout.Reason = "UnknownPolicy"
+// ProgramDecides is the reason of outdated nodes if [HasOwnPolicy] is true, and the caller does not pass that policy.
+const ProgramDecides rollout.Reason = "ProgramDecides"
 
 // FollowerOf says who follows a rollout policy for the DaemonSet, whether it has one or not. Keep the managed fields of the
 // DaemonSet, because they show who writes its status. The result is ByUnknown for nil.
@@ -102,14 +102,14 @@ func ProgramOptions() daemonset.Options {
 //
 //   - If no program follows a policy in the annotations, the options have none.
 //   - If the follower is unknown, the policy applies.
-//   - If the follower has its own policy, and the options do not contain it, outdated nodes wait with [UnknownPolicy].
+//   - If the follower has its own policy, and the options do not contain it, outdated nodes wait with [ProgramDecides].
 //
 // A policy that does not come from annotations always applies, because the caller asks what it would do.
 func Assume(ds *appsv1.DaemonSet, o daemonset.Options) (_ daemonset.Options, note string) {
 	switch follower := FollowerOf(ds); {
 	case hidesPolicy(ds, o):
 		o.Policy = policy.ForAll(rollout.Policy{Update: func(rollout.Progress, time.Time) rollout.Pace {
-			return rollout.Pace{Partition: rollout.AllNodes, Reason: UnknownPolicy}
+			return rollout.Pace{Partition: rollout.AllNodes, Reason: ProgramDecides}
 		}})
 		note = fmt.Sprintf("%s has its own rollout policy, so the next nodes to update are unknown", condition.Reporter(ds))
 	case ds == nil, follower == ByController, o.Steer:

@@ -24,7 +24,7 @@ func showProblem(r *daemonset.Rollout, ds *appsv1.DaemonSet) {
 func showReport(plan *daemonset.Plan, o *daemonset.Objects) {
 	ds, r := o.DaemonSet, plan.Rollout
 	plan.Revisions = slices.DeleteFunc(plan.Revisions, daemonset.RevisionChange.OnlyRecord)
-	r.Reason = UnknownPolicy
+	r.Reason = ProgramDecides
 	if r.IsRejected() { // the record shows this, whatever the policy
 		return
 	}
