@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -23,22 +24,28 @@ type Notes struct {
 func (r *Rules) notesWith(o *Rules) Notes {
 	a, b := &r.Notes, &o.Notes // an invalid rule of o is an error even if All drops it
 	n := Notes{Err: cmp.Or(a.Err, o.Validate()), Warning: cmp.Or(a.Warning, b.Warning), GroupLabel: cmp.Or(a.GroupLabel, b.GroupLabel), Bakes: a.Bakes || b.Bakes}
-	if first, second := r.Method.Gate, o.Method.Gate; n.Err == nil && first != "" && second != "" && first != second {
+	if first, second := r.Method.Gate, o.Method.Gate; n.Err == nil && clash(first, second) {
 		n.Err = fmt.Errorf("gate: a policy can have only one, not %.80q and %.80q; let one program do both jobs", first, second)
 	}
 	const twice = ": is set twice with different values; keep one"
 	switch {
 	case n.Warning != "":
-	case r.MaxFailed != nil && o.MaxFailed != nil && *r.MaxFailed != *o.MaxFailed:
+	case clash(r.MaxFailed, o.MaxFailed):
 		n.Warning = "maxFailed" + twice
-	case r.Tolerate != nil && o.Tolerate != nil && *r.Tolerate != *o.Tolerate:
+	case clash(r.Tolerate, o.Tolerate):
 		n.Warning = "tolerateFailed" + twice
 	case r.Approval != nil && o.Approval != nil && !slices.Equal(r.Approval.Approved, o.Approval.Approved):
 		n.Warning = "approval" + twice
-	case b.GroupLabel != "" && b.GroupLabel != n.GroupLabel:
+	case clash(a.GroupLabel, b.GroupLabel):
 		n.Warning = "perGroup.nodeLabel" + twice
 	}
 	return n
+}
+
+// clash reports whether both values are set, and differ.
+func clash[T comparable](a, b T) bool {
+	var unset T
+	return a != unset && b != unset && !reflect.DeepEqual(a, b)
 }
 
 // Validate returns why the policy is invalid, or nil. Package daemonset then lets no node start. Errors name the fields of policy.Spec.
@@ -69,7 +76,7 @@ func (r *Rules) validateGate() error {
 		return nil
 	case len(validation.IsQualifiedName(gate)) > 0:
 		return fmt.Errorf("gate: %.40q is not a label key such as example.com/pool", gate)
-	case gate == "true" || gate == "false" || strings.Contains("."+gate, ".kubernetes.io/"):
+	case gate == "true", gate == "false", strings.Contains("."+gate, ".kubernetes.io/"):
 		return errors.New("gate: must be a node label of your own, such as example.com/drained")
 	case gate == r.Notes.GroupLabel:
 		return fmt.Errorf(differ, "perGroup.nodeLabel")
