@@ -29,7 +29,7 @@ type Options struct {
 	Backoff backoff.Policy
 	// Policy returns the policy for the rolling updates of a DaemonSet, which can change their order, pace and extent. It
 	// must be a pure function of the metadata and spec. If it is nil, the rules of Kubernetes apply, and nodes update in
-	// order of name. A Planner or Driver calls it again only if the DaemonSet changes, so a value from a closure goes stale.
+	// order of name. A Planner or Driver can keep the result until the DaemonSet changes, so a value from a closure goes stale.
 	// To follow a custom resource, copy its policy.Spec as JSON into an annotation of the DaemonSet, and use policy.FromAnnotation.
 	//
 	// If it returns an error, no node of this DaemonSet starts to update. Each waiting node has the reason InvalidPolicy,
