@@ -14,6 +14,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/control"
 	"github.com/daemonplan/daemonplan/daemonset/plantest"
+	"github.com/daemonplan/daemonplan/rollout"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
 
@@ -91,6 +92,9 @@ func TestPlay(t *testing.T) {
 			name: "operator", give: options{plantest.OnDelete(), annotated("example.com/policy", manual)},
 			options: daemonset.Options{Policy: policy.FromAnnotation("example.com/policy")}, script: ofOperator,
 		},
+		{name: "operator", give: options{plantest.OnDelete()}, script: ofOperator, options: daemonset.Options{Policy: func(*appsv1.DaemonSet) (rollout.Policy, error) {
+			return rollout.All(policy.Canary(1), policy.Approval()), nil
+		}}},
 		{name: "own-controller", options: daemonset.Options{Policy: spec.Policy}, script: ofOperator},
 		{name: "hand-back", give: options{plantest.Policy(manual)}, script: func(p *plantest.Player, v1 *appsv1.DaemonSet) {
 			p.Apply(v1, plantest.Image("agent:v2"))

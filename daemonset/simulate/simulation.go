@@ -19,6 +19,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset/internal/method"
 	"github.com/daemonplan/daemonplan/placement"
 	"github.com/daemonplan/daemonplan/rollout"
+	"github.com/daemonplan/daemonplan/rollout/policy"
 )
 
 // simulation is the state of a simulation.
@@ -136,13 +137,14 @@ func (s *simulation) loadPolicy() {
 	if s.options.Plan.Policy == nil {
 		return
 	}
-	policy, err := s.options.Plan.Policy(s.planner.DaemonSet())
-	if err != nil {
-		policy.Update = func(rollout.Progress, time.Time) rollout.Pace {
+	ds := s.planner.DaemonSet()
+	p, err := s.options.Plan.Policy(ds)
+	if p = policy.WithApprovals(p, ds); err != nil || p.Rules.Validate() != nil {
+		p.Update = func(rollout.Progress, time.Time) rollout.Pace {
 			return rollout.Pace{Partition: rollout.AllNodes}
 		}
 	}
-	s.policy = policy
+	s.policy = p
 }
 
 // loadTemplate replaces a rejected template by the stable one, and sets the matcher.
