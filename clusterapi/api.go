@@ -66,8 +66,9 @@ type Reader interface {
 	// The DaemonSet and the revisions must be complete except for managedFields, because the Driver writes
 	// them back. Nodes need their name, UID, labels, taints and the conditions that placement.IsShuttingDown reads.
 	// Pods need their metadata, node name, node affinity, phase and Ready condition. Options.Scheduling and
-	// Options.Surge also read OtherPods, the complete specs of pods, and the allocatable resources, the system info,
-	// the declared features and all conditions of nodes. Options.CustomizePod can read all fields of nodes, and Options.Policy all fields of nodes and pods.
+	// Options.Surge also read OtherPods, the complete specs of pods, and the allocatable resources and all conditions
+	// of nodes. For the operating system and the features of a node, they read nodeInfo and declaredFeatures.
+	// Options.CustomizePod can read all fields of nodes, and Options.Policy all fields of nodes and pods.
 	// For inPlace, nodes need their kubelet version, because kubelets before v1.32 ignore the patch of a sidecar.
 	// Without the version, sidecars are patched.
 	//

@@ -58,7 +58,7 @@ type Options struct {
 	EmulatedVersion rollout.EmulatedVersion
 	// Steer plans for a cluster in which another controller creates the pods. The plan deletes only outdated pods, within
 	// maxUnavailable and without Burst, whatever the update strategy. Pass it to package steer, which selects what to apply.
-	// Package clusterapi/steering sets it itself.
+	// A nil Policy then means the policy in the annotations. Package clusterapi/steering sets Steer itself.
 	Steer bool
 	// NoRecord neither reads nor writes RecordAnnotation. A rollout then forgets removed nodes, passed stages and used approvals.
 	NoRecord bool

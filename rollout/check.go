@@ -13,6 +13,7 @@ import (
 )
 
 // Notes tell [Rules.Validate] and [Rules.Warning] about the functions of a policy. They do not change what the functions do.
+// Package policy sets them, and your own policies need none.
 type Notes struct {
 	Err        error  // why the policy is invalid
 	Warning    string // which part of the policy has no effect

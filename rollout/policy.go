@@ -32,7 +32,7 @@ type Terms struct {
 	Rank    int       // lower ranks update first; nodes with a rank below zero are canaries
 	Group   string    // Pace.PerGroup limits the nodes with the same group; empty means no group
 	Wait    Reason    // if it is not empty, the node does not start to update, and this is the reason
-	Exempt  bool      // the node uses no budget and needs none, and no other node waits for it; to skip the node, set Wait too
+	Exempt  bool      // the node uses no budget and needs none, and no other node waits for it; to skip the node, set Wait too, as policy.Skip does
 	Pending bool      // the update is not complete on the node, although the updated pod is available
 	Failed  bool      // the update failed on the node; see Progress.Failed
 	Until   time.Time // when the terms change although the node and its pods do not; zero means never

@@ -11,6 +11,7 @@ import (
 	"github.com/daemonplan/daemonplan/clusterapi"
 	"github.com/daemonplan/daemonplan/clusterapi/contract"
 	"github.com/daemonplan/daemonplan/clusterapi/fake"
+	"github.com/daemonplan/daemonplan/clusterapi/steering"
 	"github.com/daemonplan/daemonplan/clusterapi/trim"
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/internal/apiserver"
@@ -242,4 +243,12 @@ func TestOptionErrors(t *testing.T) {
 	owner := daemonset.Options{Owner: schema.GroupVersionKind{Kind: "NodeAgent"}}
 	_, err = controllerruntime.SetupWithManager(mgr, controllerruntime.Options{Driver: clusterapi.Config{Options: owner}})
 	require.ErrorContains(t, err, "use Options.Owner")
+	for want, options := range map[string]controllerruntime.Options{
+		"Program is empty":     {Steering: &steering.Options{}},
+		"Select is nil":        {Steering: &steering.Options{Program: "test"}},
+		"set Options.Steering": {Driver: clusterapi.Config{Options: daemonset.Options{Steer: true}}},
+	} {
+		_, err = controllerruntime.SetupWithManager(mgr, options)
+		require.ErrorContains(t, err, want)
+	}
 }

@@ -26,8 +26,8 @@ import (
 // A step can be repeated even after it was done, so it must be idempotent. Calls for different DaemonSets can run in parallel.
 //
 // Each node for which a preparation has begun is released, also after a restart or an abort. That happens once its pod is
-// available, so a node with a broken pod stays as it was prepared. The exception is a deleted DaemonSet: its nodes keep the label
-// [steer.GateLabel] until it exists again.
+// available, or at once in a hand-back. The exception is a deleted DaemonSet: its nodes keep the label [steer.GateLabel] until
+// it exists again.
 type Gate func(ctx context.Context, step GateStep) (done bool, err error)
 
 // GateStep says what a [Gate] must do.
@@ -49,21 +49,20 @@ type gateNode struct {
 }
 
 // gateNodes returns the held nodes. Each user of the namespace can forge a request, so no more nodes begin than the budget allows.
+// During a hand-back, no node waits for its pod, because nothing would replace a broken one.
 func (s *syncer) gateNodes(snapshot daemonset.Snapshot, plan *daemonset.Plan) []gateNode {
 	ds := snapshot.Objects.DaemonSet
-	key, pods := steer.GateLabel(ds), livePods(&snapshot.Objects)
-	matcher := placement.NewMatcher(&ds.Spec.Template.Spec, s.plan.Placement)
+	key, pods, handsBack := steer.GateLabel(ds), livePods(&snapshot.Objects), !s.steers(ds)
+	matcher, eligible := placement.NewMatcher(&ds.Spec.Template.Spec, s.plan.Placement), 0
 	var held, requested []gateNode
 	for _, node := range snapshot.Objects.Nodes {
-		n, pod := gateNode{ds: ds, node: node, label: node.Labels[key]}, pods[node.Name]
-		switch token := tokenOf(pod); {
-		case token != "" && !wantsRequest(plan, key, pod):
-			n.nextLabel = n.label
-		case token != "" && (n.label == token || n.label == rollout.GateWorking):
-			n.nextLabel = token
-		case token != "":
-			n.nextLabel = rollout.GateWorking
-		case n.label != "" && matcher.Decide(node).ShouldContinueRunning() && !isAvailable(ds, pod, snapshot.Now):
+		n, pod, needsPod := gateNode{ds: ds, node: node, label: node.Labels[key]}, pods[node.Name], matcher.Decide(node).ShouldContinueRunning()
+		if needsPod {
+			eligible++
+		}
+		if tokenOf(pod) != "" {
+			n.nextLabel = answer(plan, n, pod)
+		} else if needsPod && !handsBack && !isAvailable(ds, pod, snapshot.Now) {
 			n.nextLabel = n.label
 		}
 		if n.label != "" {
@@ -72,7 +71,7 @@ func (s *syncer) gateNodes(snapshot daemonset.Snapshot, plan *daemonset.Plan) []
 			requested = append(requested, n)
 		}
 	}
-	budget, _ := rollout.BudgetFor(rollout.WithoutSurge(ds.Spec.UpdateStrategy), len(snapshot.Objects.Nodes)) // the plan reports an error
+	budget, _ := rollout.BudgetFor(rollout.WithoutSurge(ds.Spec.UpdateStrategy), eligible) // the plan reports an error
 	return append(held, requested[:min(len(requested), max(max(budget.MaxUnavailable, 1)-len(held), 0))]...)
 }
 
@@ -94,10 +93,16 @@ func tokenOf(pod *corev1.Pod) string {
 	return pod.Labels[rollout.RequestLabel]
 }
 
-// wantsRequest is false if the plan withdraws or replaces the request, or if a problem stops the update.
-func wantsRequest(plan *daemonset.Plan, key string, pod *corev1.Pod) bool {
-	changes := slices.ContainsFunc(plan.Requests, func(r daemonset.GateRequest) bool { return r.Pod.UID == pod.UID })
-	return !changes && plan.Rollout != nil && plan.Rollout.Method.Gate == key
+// answer returns the next label of a node whose pod has a request.
+func answer(plan *daemonset.Plan, n gateNode, pod *corev1.Pod) string {
+	withdrawn := slices.ContainsFunc(plan.Requests, func(r daemonset.GateRequest) bool { return r.Pod.UID == pod.UID })
+	switch stopped := plan.Rollout == nil || plan.Rollout.Method.Gate != steer.GateLabel(n.ds); {
+	case withdrawn, stopped:
+		return n.label
+	case n.label == rollout.GateWorking, n.label == tokenOf(pod):
+		return tokenOf(pod)
+	}
+	return rollout.GateWorking
 }
 
 func isAvailable(ds *appsv1.DaemonSet, pod *corev1.Pod, now time.Time) bool {

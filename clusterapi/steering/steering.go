@@ -41,7 +41,7 @@ type Options struct {
 	Gate Gate
 	// Report receives the progress after each sync, for example for the status of a custom resource. The progress is nil if the
 	// DaemonSet is deleted, invalid or no longer selected. Most calls repeat the last value, so write only changes. After an
-	// error, the sync is retried. Report can be nil.
+	// error, the sync is retried. Report can be nil. It is also called in a dry run, and the Gate is not.
 	Report func(ctx context.Context, key types.NamespacedName, progress *daemonset.Rollout) error
 }
 
@@ -61,8 +61,10 @@ type Client interface {
 // The result is the Syncer for a clusterapi.Runner.
 //
 // cfg.Select must choose the DaemonSets to steer. If it no longer chooses one that this program has steered, the Syncer releases
-// its nodes and removes its conditions. If cfg.Options.Policy is nil, the policy is that in [policy.Annotation]. The annotations
+// its nodes and sets its conditions to false. If cfg.Options.Policy is nil, the policy is that in [policy.Annotation]. The annotations
 // for pauses and approvals apply to every policy, so that the commands of kubectl dsplan work.
+//
+// Configure overrides cfg.Conditions, because the Syncer writes them. It also takes ComparisonTolerations from [steer.ProgramOptions].
 func Configure(cfg *clusterapi.Config, client Client, o Options) (func(*clusterapi.Driver) clusterapi.Syncer, error) {
 	switch {
 	case cfg.Select == nil:
@@ -74,7 +76,11 @@ func Configure(cfg *clusterapi.Config, client Client, o Options) (func(*clustera
 		o.Program, o.Gate = "", nil
 	}
 	plan := steer.Options{Plan: cfg.Options, Record: !cfg.Options.NoRecord}.PlanOptions()
-	plan.Policy, plan.Placement.ComparisonTolerations = o.complete(plan.Policy), steer.ProgramOptions().Placement.ComparisonTolerations
+	defaults := steer.ProgramOptions()
+	if plan.Policy == nil {
+		plan.Policy = defaults.Policy
+	}
+	plan.Policy, plan.Placement.ComparisonTolerations = o.complete(plan.Policy), defaults.Placement.ComparisonTolerations
 	s := &syncer{Options: o, client: client, plan: plan, steers: cfg.Select, dryRun: cfg.DryRun, permissions: permissions{client: client}}
 	cfg.Options, cfg.Select, cfg.Conditions = plan, s.selects, false
 	return func(d *clusterapi.Driver) clusterapi.Syncer {

@@ -336,6 +336,16 @@ func TestGateKeepsNodeWithBrokenPod(t *testing.T) {
 	assert.Equal(t, "Complete v3 v3 v3", w.state())
 }
 
+func TestHandBackReleasesNodeWithBrokenPod(t *testing.T) {
+	w, g := withGate(t)
+	w.cluster.SetPodBehaviorOn("n0", fake.PodBehavior{Outcome: fake.NeverReady})
+	g.open = true
+	w.run(time.Minute)
+	w.edit(func(ds *appsv1.DaemonSet) { ds.Labels = nil })
+	assert.Equal(t, "HandedBack v2 v1 v1", w.state())
+	assert.Empty(t, g.prepared)
+}
+
 func TestSecondGateStopsUpdate(t *testing.T) {
 	w, g := withGate(t, policy.Gate("example.com/drained"))
 	assert.Equal(t, "InvalidPolicy v1 v1 v1", w.state())
@@ -344,6 +354,11 @@ func TestSecondGateStopsUpdate(t *testing.T) {
 
 func TestForgedRequestsKeepBudget(t *testing.T) {
 	w, g := withGate(t)
+	w.edit(plantest.MaxUnavailable("30%"))
+	for i := range 20 { // a percentage does not count these
+		taints := []corev1.Taint{{Key: "other", Effect: corev1.TaintEffectNoExecute}}
+		must(fake.Create(w.cluster, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprint("other", i)}, Spec: corev1.NodeSpec{Taints: taints}}))
+	}
 	pods := fake.List[*corev1.Pod](w.cluster, "")
 	token := pods[slices.IndexFunc(pods, func(p *corev1.Pod) bool { return p.Spec.NodeName == "n0" })].Labels[rollout.RequestLabel]
 	require.NotEmpty(t, token)
@@ -355,7 +370,7 @@ func TestForgedRequestsKeepBudget(t *testing.T) {
 	assert.Len(t, g.prepared, 1)
 	g.open = true
 	w.run(2 * time.Minute)
-	assert.Equal(t, "Complete v2 v2 v2", w.state())
+	assert.Equal(t, "Complete v2 v2 v2", strings.TrimSpace(w.state()))
 }
 
 // TestGateWithFaults crashes the program and fails its calls. The gate checks the promises by what it has seen itself.

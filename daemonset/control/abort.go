@@ -65,7 +65,7 @@ func Abort(s daemonset.Snapshot) (Change, error) {
 // requestsKeepSpec also looks into an invalid policy, because a typing error must not make an abort write the template.
 // An unknown policy counts as keepSpec for the same reason.
 func requestsKeepSpec(ds *appsv1.DaemonSet, plan *daemonset.Plan) bool {
-	return specOf(ds).KeepSpec || steer.HasOwnPolicy(ds) ||
+	return specOf(ds).KeepSpec || mayHaveOwnPolicy(ds) ||
 		policyError(plan) != nil && strings.Contains(strings.ToLower(ds.Annotations[policy.Annotation]), "keepspec")
 }
 
@@ -96,7 +96,7 @@ func (c *Change) restoreTemplate(stable *appsv1.ControllerRevision, hash, tool s
 
 func stableRevision(o *daemonset.Objects, plan *daemonset.Plan) (*appsv1.ControllerRevision, error) {
 	r, undo := plan.Rollout, "choose a revision with kubectl rollout history and kubectl rollout undo"
-	if specOf(o.DaemonSet).KeepSpec || steer.HasOwnPolicy(o.DaemonSet) || deploytool.Of(&o.DaemonSet.ObjectMeta, "spec", "template") != "" {
+	if specOf(o.DaemonSet).KeepSpec || mayHaveOwnPolicy(o.DaemonSet) || deploytool.Of(&o.DaemonSet.ObjectMeta, "spec", "template") != "" {
 		undo = "deploy a template that works"
 	}
 	switch {

@@ -14,7 +14,6 @@ import (
 	"k8s.io/apimachinery/pkg/util/strategicpatch"
 
 	"github.com/daemonplan/daemonplan/daemonset"
-	"github.com/daemonplan/daemonplan/daemonset/steer"
 )
 
 // ApplyTo returns the snapshot after the change, for tests and previews. It patches the DaemonSet and the pods, and raises the
@@ -45,9 +44,6 @@ func (c Change) ApplyTo(s daemonset.Snapshot) (daemonset.Snapshot, error) {
 		if n, err := strconv.ParseInt(ds.Annotations[appsv1.DeprecatedTemplateGeneration], 10, 64); err == nil {
 			ds.Annotations[appsv1.DeprecatedTemplateGeneration] = strconv.FormatInt(n+1, 10)
 		}
-	}
-	if !steer.HasOwnPolicy(stored) && steer.HasOwnPolicy(ds) { // the policy is removed, so its program withdraws the conditions
-		ds.Status.Conditions = nil
 	}
 	s.Objects.Pods = slices.Clone(s.Objects.Pods)
 	for _, p := range c.Pods {

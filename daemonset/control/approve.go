@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/daemonplan/daemonplan/daemonset"
-	"github.com/daemonplan/daemonplan/daemonset/steer"
 	"github.com/daemonplan/daemonplan/rollout"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
@@ -30,7 +29,7 @@ func Approve(s daemonset.Snapshot, expected string) (Change, error) {
 	switch {
 	case !slices.Contains([]string{"", attempt}, expected) && (r == nil || expected != r.Approval):
 		return Change{}, fmt.Errorf("the current attempt is %s, not %.80q; nothing was approved", attempt, expected)
-	case r == nil, specOf(ds).Approval == "" && !steer.HasOwnPolicy(ds):
+	case r == nil, specOf(ds).Approval == "" && !mayHaveOwnPolicy(ds):
 		return Change{}, errors.New("there is nothing to approve, because the rollout policy lacks approval: manual")
 	case slices.Contains(approved, attempt), slices.Contains(approved, r.Approval):
 		return newChange(ds, "Attempt "+attempt+" is already approved."), nil

@@ -33,6 +33,13 @@ func Unattended(ds *appsv1.DaemonSet) string {
 	return "No program has responded yet. Check that " + program + " runs, because nothing else replaces outdated pods."
 }
 
+// mayHaveOwnPolicy is steer.HasOwnPolicy, but also true if a pause is the other explanation for the conditions of a controller.
+func mayHaveOwnPolicy(ds *appsv1.DaemonSet) bool {
+	unpaused := ds.DeepCopy()
+	delete(unpaused.Annotations, policy.PausedAnnotation)
+	return steer.HasOwnPolicy(unpaused)
+}
+
 // checkFollowed returns an error if a pause or an approval would have no effect.
 func checkFollowed(ds *appsv1.DaemonSet) error {
 	if follower := steer.FollowerOf(ds); follower == steer.BySteering || follower == steer.ByController {

@@ -31,6 +31,10 @@ func Steer(s daemonset.Snapshot, text []byte) (Change, error) {
 		return Change{}, errors.New("the rollout policy is empty; write {} for a policy without rules")
 	}
 	ds := s.Objects.DaemonSet
+	if steer.HasOwnPolicy(ds) && steer.IsSteered(ds) { // daemonplan-steer would claim the DaemonSet, and both programs would stop
+		return Change{}, fmt.Errorf("%s steers this DaemonSet with its own policy; change that one. If the program no longer runs, set the annotation %s yourself",
+			condition.Reporter(ds), policy.Annotation)
+	}
 	c := newChange(ds, "The rollout policy is set. The DaemonSet controller follows it, so the update strategy stays.")
 	c.annotate(policy.Annotation, string(yamltext.Normalize(text)))
 	after := c.annotated(s)

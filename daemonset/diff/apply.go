@@ -12,6 +12,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset/internal/defaults"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
+	"github.com/daemonplan/daemonplan/rollout/policy"
 )
 
 // restartedAt is the template annotation of kubectl rollout restart. Applying a manifest does not remove it.
@@ -53,8 +54,8 @@ func update(stored, sent *appsv1.DaemonSet) *appsv1.DaemonSet {
 	if generation, ok := stored.Annotations[appsv1.DeprecatedTemplateGeneration]; ok {
 		applied.Annotations = merge(applied.Annotations, map[string]string{appsv1.DeprecatedTemplateGeneration: generation}, notIn(nil))
 	}
-	if !steer.HasOwnPolicy(stored) && steer.HasOwnPolicy(applied) { // the policy is removed, so its program withdraws the conditions
-		applied.Status.Conditions = nil
+	if _, hadPolicy := stored.Annotations[policy.Annotation]; hadPolicy && steer.HasOwnPolicy(applied) {
+		applied.Status.Conditions = nil // the policy is removed, so its program withdraws them
 	}
 	before := stored.DeepCopy()
 	defaults.Set(before)

@@ -86,8 +86,7 @@ func inferRevision(o *daemonset.Objects) history {
 // hasPolicy reports whether the DaemonSet has a rollout policy that a program can follow.
 func hasPolicy(ds *appsv1.DaemonSet) bool {
 	_, annotated := ds.Annotations[policy.Annotation]
-	follower := steer.FollowerOf(ds)
-	return follower == steer.BySteering || annotated && follower != steer.ByNobody
+	return annotated && steer.FollowerOf(ds) != steer.ByNobody || steer.HasOwnPolicy(ds)
 }
 
 // currentHash returns the hash of the newest pod with the current template generation. It is empty if there is none.

@@ -13,6 +13,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/explain"
@@ -116,6 +117,9 @@ func TestGallery(t *testing.T) {
 	require.NoError(t, err)
 	g.addPlan("a policy in Go", s, plan)
 	s, p := steeredByOperator(t)
+	g.addPlan("an update by an operator", s, p)
+	p, err = steer.Preview(s, daemonset.Options{Policy: policy.ForAll(policy.Skip(labels.SelectorFromSet(s.Objects.Nodes[0].Labels)))})
+	require.NoError(t, err)
 	g.addPlan("an update by an operator", s, p)
 	for _, f := range crowdedNode(t) {
 		g.add(string(f.Code), "a crowded node", fmt.Sprintf("  because %s\n    %s\n", f.Text(), f.Remedy))

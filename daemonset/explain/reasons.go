@@ -162,6 +162,8 @@ func stopSentences(reason daemonset.Reason) (means, next string) {
 	case daemonset.Reason(policy.NodeDown):
 		return "The pod is outdated, and the node was down before the update reached it.",
 			"The node updates when it is ready again."
+	case daemonset.Reason(policy.Skipped):
+		return "The pod is outdated, and the rollout policy skips nodes with these labels.", "To update the node, change its labels or the policy."
 	case daemonset.Reason(policy.Paused):
 		return "The pod is outdated, and the rollout policy pauses the update.",
 			"To resume the update, remove the annotation " + policy.PausedAnnotation + ", or the field paused of the policy."

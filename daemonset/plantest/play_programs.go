@@ -57,6 +57,9 @@ func (p *Player) simulate(limit time.Duration) simulate.Result {
 func (p *Player) report() {
 	p.t.Helper()
 	ds, now := p.Snapshot.Objects.DaemonSet.DeepCopy(), p.Snapshot.Now
+	if p.Snapshot.Objects.DaemonSet = ds; !p.ownPolicy && steer.HasOwnPolicy(ds) {
+		ds.Status.Conditions = nil // a command has removed the policy or the pause that they are about
+	}
 	plan, err := steer.Preview(p.Snapshot, p.options)
 	p.check(err)
 	conditions, _ := plan.Rollout.Report(ds, now)
@@ -71,7 +74,6 @@ func (p *Player) report() {
 	for _, c := range conditions {
 		ds.Status.Conditions = append(slices.DeleteFunc(ds.Status.Conditions, func(old appsv1.DaemonSetCondition) bool { return old.Type == c.Type }), c)
 	}
-	p.Snapshot.Objects.DaemonSet = ds
 }
 
 // rollBack reports whether a simulation has ended at the start of a rollback. It writes the stable template, unless keepSpec forbids it.

@@ -51,7 +51,7 @@ type Model struct {
 	NodeNotReadyRate float64 `json:"nodeNotReadyRate,omitempty"`
 	// CrashRate is the share of nodes on which a new pod crashes three times, each time after 30 to 120 seconds. Then it works.
 	CrashRate float64 `json:"crashRate,omitempty"`
-	// CrashImages contains images, separated by spaces. New and patched pods with one of them crash for ever, also stable pods.
+	// CrashImages contains images, separated by spaces, so that a Model stays comparable. New and patched pods with one of them crash for ever, also stable pods.
 	CrashImages string `json:"crashImages,omitempty"`
 	// SlowRate is the share of nodes on which Pull, Start and Stop take SlowFactor times as long.
 	SlowRate float64 `json:"slowRate"`

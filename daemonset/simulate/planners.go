@@ -17,7 +17,9 @@ func (o Options) forDaemonSet(ds *appsv1.DaemonSet) Options {
 		program := steer.OptionsFor(ds, o.Plan)
 		o.Steer, o.Plan.Policy, o.Plan.NoRecord = true, program.Plan.Policy, !program.Record
 	}
-	o.Steer, o.Plan.Steer = o.Steer || o.Plan.Steer, false
+	if o.Steer, o.Plan.Steer = o.Steer || o.Plan.Steer, false; o.Steer && o.Plan.Policy == nil {
+		o.Plan.Policy = steer.ProgramOptions().Policy // as the plans do; the audit needs it too
+	}
 	return o
 }
 

@@ -61,8 +61,8 @@ func FollowerOf(ds *appsv1.DaemonSet) Follower {
 func statusManager(ds *appsv1.DaemonSet) string {
 	var last metav1.ManagedFieldsEntry
 	for _, entry := range ds.ManagedFields {
-		counts := entry.Manager == stockManager || entry.Manager == ownManager || !IsSteered(ds)
-		if entry.Subresource == "status" && counts && (last.Time == nil || entry.Time != nil && !entry.Time.Before(last.Time)) {
+		isController := entry.Manager == stockManager || entry.Manager == ownManager || !IsSteered(ds)
+		if entry.Subresource == "status" && isController && (last.Time == nil || entry.Time != nil && !entry.Time.Before(last.Time)) {
 			last = entry
 		}
 	}
@@ -73,8 +73,8 @@ func reportsRollout(ds *appsv1.DaemonSet) bool {
 	return condition.IsTrue(ds, Reconciling) || condition.IsTrue(ds, Stalled) || condition.IsTrue(ds, daemonset.RolledOut)
 }
 
-// HasOwnPolicy reports whether the follower has a rollout policy that is not in [policy.Annotation], as an operator can have in
-// its code or in a custom resource. Only the conditions and the record then show how far an update is.
+// HasOwnPolicy reports whether the follower has a rollout policy that is not in [policy.Annotation]. An operator can have
+// it in its code or in a custom resource. Only the conditions and the record then show how far an update is.
 func HasOwnPolicy(ds *appsv1.DaemonSet) bool {
 	switch FollowerOf(ds) {
 	case BySteering:
@@ -112,8 +112,9 @@ func Assume(ds *appsv1.DaemonSet, o daemonset.Options) (_ daemonset.Options, not
 			return rollout.Pace{Partition: rollout.AllNodes, Reason: ProgramDecides}
 		}})
 		note = fmt.Sprintf("%s has its own rollout policy, so the next nodes to update are unknown", condition.Reporter(ds))
-	case ds == nil, follower == ByController, o.Steer:
-	case ds.Spec.UpdateStrategy.Type == appsv1.OnDeleteDaemonSetStrategyType, !isFromAnnotations(ds, o):
+	case ds == nil, follower == ByController, follower == BySteering: // there is no doubt
+	case o.Steer, !isFromAnnotations(ds, o): // the caller decides
+	case ds.Spec.UpdateStrategy.Type == appsv1.OnDeleteDaemonSetStrategyType: // no pod updates, with or without a pause
 	case follower == ByNobody:
 		o.Policy = nil
 		note = "no program follows the rollout policy or a pause, because steering needs the update strategy OnDelete"

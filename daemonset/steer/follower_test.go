@@ -223,6 +223,7 @@ func TestCommandsWithoutThePolicy(t *testing.T) {
 		{name: "abort", command: control.Abort, policies: []rollout.Policy{canary}, want: steer.Rejected, warning: "Go back with your deploy tool"},
 		{name: "pass", command: pass, policies: []rollout.Policy{canary, policy.Analysis()}, want: steer.Updating},
 		{name: "fail", command: fail, policies: []rollout.Policy{canary, policy.Analysis()}, want: steer.AnalysisFailed},
+		{name: "steer", command: func(s daemonset.Snapshot) (control.Change, error) { return control.Steer(s, []byte("{}")) }, err: "with its own policy"},
 		{name: "fail without an analysis", command: fail, policies: []rollout.Policy{canary}, err: "no pods"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
@@ -242,6 +243,26 @@ func TestCommandsWithoutThePolicy(t *testing.T) {
 			require.NoError(t, err)
 			assert.Equal(t, tt.want, d.Phase)
 		})
+	}
+}
+
+// TestPauseHidesNoPolicyOfController pauses the update of a controller with a policy in Go, whose conditions a pause alone could explain.
+func TestPauseHidesNoPolicyOfController(t *testing.T) {
+	s := afterCanary(withAnnotation(policy.PausedAnnotation, "true"))
+	plan, err := daemonset.Compute(s, daemonset.Options{Policy: policy.ForAll(policy.Canary(1), policy.Approval(), policy.KeepSpec())})
+	require.NoError(t, err)
+	ds := s.Objects.DaemonSet
+	ds.Status.Conditions, _ = plan.Rollout.Report(ds, s.Now)
+	s.Objects.Revisions[1] = plan.Revisions[0].Revision
+	_, err = control.Approve(s, plan.Revision.Hash+"/2")
+	require.NoError(t, err)
+	for _, command := range []func(daemonset.Snapshot) (control.Change, error){control.Abort, control.Resume} {
+		change, err := command(s)
+		require.NoError(t, err)
+		after, err := change.ApplyTo(s)
+		require.NoError(t, err)
+		assert.Equal(t, ds.Spec, after.Objects.DaemonSet.Spec)
+		assert.True(t, steer.HasOwnPolicy(after.Objects.DaemonSet))
 	}
 }
 

@@ -24,7 +24,10 @@ func IsRequested(ds *appsv1.DaemonSet) bool {
 
 // OptionsFor returns the options with which a program steers the DaemonSet, as far as the DaemonSet shows them.
 func OptionsFor(ds *appsv1.DaemonSet, o daemonset.Options) Options {
-	return Options{Plan: withPolicy(o), Record: !o.NoRecord && condition.Of(ds, Recorded).Reason != noRecord}
+	if o.Policy == nil {
+		o.Policy = ProgramOptions().Policy
+	}
+	return Options{Plan: o, Record: !o.NoRecord && condition.Of(ds, Recorded).Reason != noRecord}
 }
 
 // Preview returns what happens next to any DaemonSet, for people to read. It plans with the options of [Assume]. If a program

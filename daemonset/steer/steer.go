@@ -36,14 +36,7 @@ type Options struct {
 // the writes of the DaemonSet controller.
 func (o Options) PlanOptions() daemonset.Options {
 	o.Plan.Steer, o.Plan.NoRecord, o.Plan.NoNodeReports = true, !o.Record, false
-	return withPolicy(o.Plan)
-}
-
-func withPolicy(o daemonset.Options) daemonset.Options {
-	if o.Policy == nil {
-		o.Policy = ProgramOptions().Policy
-	}
-	return o
+	return o.Plan
 }
 
 // Decision is what to do next.

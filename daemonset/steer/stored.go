@@ -39,6 +39,7 @@ func showReport(plan *daemonset.Plan, o *daemonset.Objects) {
 }
 
 // isOutOfDate reports whether the DaemonSet or its revisions contradict the stored phase, which is that of the plan.
+// Other versions write the messages, so it looks only for the names that the command in a message cannot do without.
 func isOutOfDate(plan *daemonset.Plan, o *daemonset.Objects) bool {
 	ds, r := o.DaemonSet, plan.Rollout
 	switch Phase(r.Phase) {

@@ -140,7 +140,7 @@ func (l *listing) readSelectedPods(ctx context.Context) error {
 		if err := l.list(ctx, "pods", options, ds.Namespace); err != nil {
 			return err
 		}
-		if obj := ds.Objects.DaemonSet; metav1.HasAnnotation(obj.ObjectMeta, policy.Annotation) || steer.IsSteered(obj) { // the selector matches no pull pods
+		if obj := ds.Objects.DaemonSet; metav1.HasAnnotation(obj.ObjectMeta, policy.Annotation) || steer.HasOwnPolicy(obj) { // the selector matches no pull pods
 			options.LabelSelector = daemonset.PullLabel + "=" + string(ds.Objects.DaemonSet.UID)
 			if err := l.list(ctx, "pods", options, ds.Namespace); err != nil {
 				return err

@@ -1,0 +1,32 @@
+package plugin_test
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+)
+
+// TestStockControllerIgnoresPolicy checks that the answers and the dump show who writes the status.
+func TestStockControllerIgnoresPolicy(t *testing.T) {
+	steered := releasedServer(t, "{canary: {nodes: 1}, approval: manual}", "agent:v1")
+	stock := strings.NewReplacer(`"OnDelete"`, `"RollingUpdate"`, `"resourceVersion":"1"`, `"resourceVersion":"1","managedFields":[`+
+		`{"manager":"helm"},{"manager":"kube-controller-manager","subresource":"status","fieldsType":"FieldsV1","fieldsV1":{"f:status":{}}}]`)
+	server := func(w http.ResponseWriter, r *http.Request) {
+		answer := httptest.NewRecorder()
+		steered(answer, r)
+		w.Header().Set("Content-Type", "application/json")
+		_, err := stock.WriteString(w, answer.Body.String())
+		assert.NoError(t, err)
+	}
+	out, exit := askServer(t, server, "status", "agent", "-n", "demo")
+	assert.Equal(t, 3, exit)
+	assert.Contains(t, out, "no program follows the rollout policy")
+	assert.NotContains(t, out, "AwaitingApproval")
+
+	out, _ = askServer(t, server, "dump", "agent", "-n", "demo")
+	assert.Contains(t, out, "manager: kube-controller-manager")
+	assert.NotRegexp(t, "helm|fieldsV1", out)
+}
