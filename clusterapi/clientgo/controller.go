@@ -79,7 +79,8 @@ func New(cfg Config) (*Controller, error) {
 	if !cfg.Driver.Options.Owner.Empty() {
 		return nil, errors.New("clientgo: Config.Driver.Options.Owner is set, but a Controller reconciles only DaemonSets")
 	}
-	if err := cfg.configureSyncer(); err != nil {
+	api := &API{Client: cfg.Client, Recorder: cfg.Recorder}
+	if err := cfg.configureSyncer(api); err != nil {
 		return nil, err
 	}
 	cfg.Name = cmp.Or(cfg.Name, DefaultName)
@@ -99,7 +100,8 @@ func New(cfg Config) (*Controller, error) {
 		return nil, err
 	}
 	caches.AllPods = readsAllPods(cfg)
-	c := &Controller{cfg: cfg, api: &API{Caches: caches, Client: cfg.Client, Recorder: cfg.Recorder}}
+	api.Caches = caches
+	c := &Controller{cfg: cfg, api: api}
 	cfg.Driver.API, cfg.Driver.Incremental, cfg.Driver.AllPodEvents = c.api, true, true
 	if c.driver, err = clusterapi.NewDriver(cfg.Driver); err != nil {
 		return nil, err
@@ -117,12 +119,12 @@ func New(cfg Config) (*Controller, error) {
 }
 
 // configureSyncer sets WrapSyncer.
-func (cfg *Config) configureSyncer() (err error) {
+func (cfg *Config) configureSyncer(api *API) (err error) {
 	switch {
 	case cfg.Steering != nil && (cfg.Steering.Program == "" || cfg.WrapSyncer != nil):
 		return errors.New("clientgo: Config.Steering needs a Program, and no Config.WrapSyncer")
 	case cfg.Steering != nil:
-		cfg.WrapSyncer, err = steering.Configure(&cfg.Driver, &API{Client: cfg.Client}, *cfg.Steering)
+		cfg.WrapSyncer, err = steering.Configure(&cfg.Driver, api, *cfg.Steering)
 	case cfg.WrapSyncer != nil:
 	case cfg.Driver.Options.Steer && !cfg.Driver.DryRun:
 		return errors.New("clientgo: Config.Driver.Options.Steer is set; to steer, set Config.Steering")

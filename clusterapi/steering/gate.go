@@ -22,12 +22,12 @@ import (
 // Gate does one step for a node, such as a drain before its update, and reports whether the step is done. The outdated pod stays
 // until the node is prepared. The node then counts against maxUnavailable until it is released.
 //
-// The function must return soon. If it returns false, it is called again in two seconds, and after an error with a growing delay.
+// The function must return soon. After false or an error, it is called again. The DaemonSet gets an error as the event FailedGate.
 // A step can be repeated even after it was done, so it must be idempotent. Calls for different DaemonSets can run in parallel.
 //
 // Each node for which a preparation has begun is released, also after a restart or an abort. That happens once its pod is
-// available, or at once in a hand-back. The exception is a deleted DaemonSet: its nodes keep the label [steer.GateLabel] until
-// it exists again.
+// available, or at once in a hand-back. A deleted node is not released. The nodes of a deleted DaemonSet keep the label
+// [steer.GateLabel] until it exists again.
 type Gate func(ctx context.Context, step GateStep) (done bool, err error)
 
 // GateStep says what a [Gate] must do.
@@ -119,6 +119,8 @@ func (s *syncer) runGate(ctx context.Context, nodes []gateNode) error {
 	for _, n := range nodes {
 		if err := s.step(ctx, n); err != nil {
 			errs = append(errs, fmt.Errorf("steering: gate of node %s: %w", n.node.Name, err))
+			note := fmt.Sprintf("The gate has failed on node %s: %.180s", n.node.Name, err) // at most 1 KiB
+			s.client.RecordEvent(ctx, refTo(n.ds), daemonset.Event{Type: corev1.EventTypeWarning, Reason: "FailedGate", Note: note})
 		}
 	}
 	return errors.Join(errs...)

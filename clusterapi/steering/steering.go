@@ -39,13 +39,13 @@ type Options struct {
 	// Gate prepares each node before its update, and releases it afterwards. If it is nil, only a gate of the policy applies.
 	// A policy cannot have both.
 	Gate Gate
-	// Report receives the progress after each sync, for example for the status of a custom resource. The progress is nil if the
-	// DaemonSet is deleted, invalid or no longer selected. Most calls repeat the last value, so write only changes. After an
+	// Report receives the progress in each sync, for example for the status of a custom resource. The progress is nil if the
+	// DaemonSet is deleted, invalid or no longer selected. Most calls repeat the last value, so write only changes, and return soon. After an
 	// error, the sync is retried. Report can be nil. It is also called in a dry run, and the Gate is not.
 	Report func(ctx context.Context, key types.NamespacedName, progress *daemonset.Rollout) error
 }
 
-// Client sends the requests that steering needs besides those of a clusterapi.ClusterAPI. Both adapters and package fake
+// Client sends the requests that steering needs besides those of the Driver. Both adapters and package fake
 // implement it.
 type Client interface {
 	// PatchConditions merges conditions into the status of the DaemonSet by their type, and returns the DaemonSet as stored.
@@ -55,6 +55,8 @@ type Client interface {
 	MayUpdateRevisions(ctx context.Context, namespace string) (bool, error)
 	// PatchNode applies a JSON merge patch to the labels of a node, as clusterapi.Writer.PatchPod does for a pod. Only a Gate needs it.
 	PatchNode(ctx context.Context, node daemonset.Ref, mergePatch []byte) error
+	// RecordEvent is that of clusterapi.Writer. It publishes the errors of a Gate.
+	RecordEvent(ctx context.Context, about daemonset.Ref, event daemonset.Event)
 }
 
 // Configure changes the configuration of a Driver for steering. Create the Driver with it, and pass that to the returned function.

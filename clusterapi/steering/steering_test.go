@@ -22,6 +22,7 @@ import (
 	"github.com/daemonplan/daemonplan/clusterapi/fake"
 	"github.com/daemonplan/daemonplan/clusterapi/steering"
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/control"
 	"github.com/daemonplan/daemonplan/daemonset/plantest"
 	"github.com/daemonplan/daemonplan/daemonset/status"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
@@ -138,6 +139,10 @@ func (w *world) daemonSet() *appsv1.DaemonSet {
 	return must(fake.Get[*appsv1.DaemonSet](w.cluster, agent()))
 }
 
+func (w *world) snapshot() daemonset.Snapshot {
+	return daemonset.Snapshot{Objects: must(w.programs[0].Observe(w.Context(), agent())), Now: w.cluster.Now()}
+}
+
 // images returns the image of the live pod by node.
 func (w *world) images() map[string]string {
 	images := map[string]string{}
@@ -206,6 +211,23 @@ func TestAnnotationsApply(t *testing.T) {
 	require.NoError(t, fake.Delete[*appsv1.DaemonSet](w.cluster, agent(), metav1.DeleteOptions{}))
 	w.run(time.Second)
 	assert.Equal(t, "CanaryIncomplete AwaitingApproval Paused Updating Complete nil", strings.TrimPrefix(strings.Join(reported, " "), "SpecNotObserved "))
+}
+
+func TestReportIsRetriedAndStopsNothing(t *testing.T) {
+	w, err := newWorld(t, 2), errors.New("the status cannot be written")
+	var stored rollout.Phase
+	w.addOperator(steering.Options{Report: func(_ context.Context, _ types.NamespacedName, r *daemonset.Rollout) error {
+		if err == nil {
+			stored = r.Phase
+		}
+		return err
+	}})
+	w.run(time.Minute)
+	w.edit(plantest.Image("v2"))
+	require.Equal(t, "Complete v2 v2", w.state())
+	err = nil
+	w.run(20 * time.Minute)
+	assert.Equal(t, rollout.Complete, stored)
 }
 
 func TestBesideAnotherProgram(t *testing.T) {
@@ -283,13 +305,15 @@ func TestGateWaitsForBothSteps(t *testing.T) {
 	w, g := withGate(t)
 	require.Equal(t, "Updating v1* v1 v1", w.state())
 	w.requireIdle()
-	report := must(status.FromSnapshot(daemonset.Snapshot{Objects: must(w.programs[0].Observe(t.Context(), agent())), Now: w.cluster.Now()}, status.Options{}))
+	report := must(status.FromSnapshot(w.snapshot(), status.Options{}))
 	require.Len(t, report.Problems, 1)
 	assert.Equal(t, status.GateClosed, report.Problems[0].Cause, "a reader without the policy sees the gate")
 
 	g.open, g.err = true, errors.New("the drain has failed")
 	w.run(10 * time.Second)
 	require.Equal(t, "Updating v1* v1 v1", w.state(), "done with an error is not done")
+	events := w.cluster.Recorded()
+	assert.Equal(t, daemonset.Event{Type: "Warning", Reason: "FailedGate", Note: "The gate has failed on node n0: the drain has failed"}, events[len(events)-1].Event)
 	g.err, g.releases = nil, false
 	w.run(time.Minute)
 	require.Equal(t, "Updating v2* v1 v1", w.state())
@@ -350,6 +374,21 @@ func TestSecondGateStopsUpdate(t *testing.T) {
 	w, g := withGate(t, policy.Gate("example.com/drained"))
 	assert.Equal(t, "InvalidPolicy v1 v1 v1", w.state())
 	assert.Empty(t, g.prepared)
+
+	w.edit(annotate(steer.ProgramAnnotation, "operator"))
+	w.edit(plantest.Policy("gate: example.com/drained"))
+	report := must(status.FromSnapshot(w.snapshot(), status.Options{}))
+	assert.Equal(t, status.Stalled, report.Phase, "a reader sees only one of the gates")
+	assert.Contains(t, report.Rollout.Message, "can have only one")
+}
+
+func TestHandBackWarnsOfGate(t *testing.T) {
+	w, _ := withGate(t)
+	w.edit(annotate(steer.ProgramAnnotation, "operator"))
+	w.edit(plantest.Policy("{}"))
+	warnings := strings.Join(must(control.HandBack(w.snapshot())).Warnings, "\n")
+	assert.Contains(t, warnings, "holds 1 node")
+	assert.Contains(t, warnings, `If the program "operator" is an operator`)
 }
 
 func TestForgedRequestsKeepBudget(t *testing.T) {

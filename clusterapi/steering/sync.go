@@ -1,6 +1,7 @@
 package steering
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -35,41 +36,40 @@ type decision struct {
 
 // Sync writes the record, then the conditions, and then deletes pods and publishes the event of a new phase. If both the
 // record and the conditions change, this takes two syncs. After a failure, the event can be missing, but a retry does not repeat it.
-// The gate and the report come last, so that neither delays the other writes.
+// The report follows the conditions, and the gate comes last. An error of either stops no other write.
 func (s *syncer) Sync(ctx context.Context, key types.NamespacedName) (clusterapi.Result, error) {
 	var (
-		observed   *clusterapi.Observation
-		next       decision
-		onlyRecord bool
+		observed  *clusterapi.Observation
+		next      decision
+		reportErr error
 	)
 	result, err := s.driver.SyncWith(ctx, key, func(o *clusterapi.Observation) (_ daemonset.Plan, err error) {
 		observed = o
-		if next, err = s.decide(ctx, o); err != nil {
-			return daemonset.Plan{}, err
-		}
+		next, err = s.decide(ctx, o)
 		plan := next.Plan
-		if onlyRecord = len(plan.Revisions) > 0 && len(next.Conditions) > 0 && !s.dryRun; onlyRecord {
+		if len(plan.Revisions) > 0 && len(next.Conditions) > 0 && !s.dryRun {
+			next.gate = nil
 			// The event of the revision usually triggers the second sync earlier.
 			return daemonset.Plan{DaemonSetRef: plan.DaemonSetRef, Revisions: plan.Revisions, Rollout: plan.Rollout, NextChange: o.Now().Add(time.Second)}, nil
 		}
-		return plan, s.writeConditions(ctx, o, next.Conditions)
+		err = errors.Join(err, s.writeConditions(ctx, o, next.Conditions))
+		reportErr = s.report(ctx, key, plan.Rollout)
+		return plan, err
 	})
-	var failed *clusterapi.ApplyError
-	switch {
-	case result.NotFound:
+	if result.NotFound {
 		s.permissions.forget(key)
-	case errors.As(err, &failed) && failed.Verb == clusterapi.UpdateRevision:
+		return result, s.report(ctx, key, nil)
+	}
+	if failed := (*clusterapi.ApplyError)(nil); errors.As(err, &failed) && failed.Verb == clusterapi.UpdateRevision {
 		if apierrors.IsForbidden(failed) {
 			s.permissions.refused(key)
 		}
 		return result, errors.Join(err, s.writeConditions(ctx, observed, withoutPhase(observed.DaemonSet(), next.Conditions)))
-	case observed == nil, onlyRecord:
-		return result, err
 	}
-	if len(next.gate) > 0 && (result.RequeueAfter == 0 || result.RequeueAfter > gateInterval) {
-		result.RequeueAfter = gateInterval
+	if len(next.gate) > 0 {
+		result.RequeueAfter = min(cmp.Or(result.RequeueAfter, gateInterval), gateInterval)
 	}
-	return result, errors.Join(err, s.runGate(ctx, next.gate), s.report(ctx, key, next.Plan.Rollout))
+	return result, errors.Join(err, reportErr, s.runGate(ctx, next.gate))
 }
 
 // decide plans with the Planner of the Driver, which evaluates only the nodes that have changed.
@@ -126,12 +126,15 @@ func (s *syncer) writeConditions(ctx context.Context, o *clusterapi.Observation,
 	if len(conditions) == 0 || s.dryRun {
 		return nil
 	}
-	ds := o.DaemonSet()
-	stored, err := s.client.PatchConditions(ctx, daemonset.Ref{Namespace: ds.Namespace, Name: ds.Name, UID: ds.UID}, conditions)
+	stored, err := s.client.PatchConditions(ctx, refTo(o.DaemonSet()), conditions)
 	if err == nil {
 		o.ExpectUpdate(stored)
 	}
 	return err
+}
+
+func refTo(ds *appsv1.DaemonSet) daemonset.Ref {
+	return daemonset.Ref{Namespace: ds.Namespace, Name: ds.Name, UID: ds.UID}
 }
 
 func (s *syncer) report(ctx context.Context, key types.NamespacedName, progress *daemonset.Rollout) error {

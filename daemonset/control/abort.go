@@ -96,7 +96,7 @@ func (c *Change) restoreTemplate(stable *appsv1.ControllerRevision, hash, tool s
 
 func stableRevision(o *daemonset.Objects, plan *daemonset.Plan) (*appsv1.ControllerRevision, error) {
 	r, undo := plan.Rollout, "choose a revision with kubectl rollout history and kubectl rollout undo"
-	if specOf(o.DaemonSet).KeepSpec || mayHaveOwnPolicy(o.DaemonSet) || deploytool.Of(&o.DaemonSet.ObjectMeta, "spec", "template") != "" {
+	if requestsKeepSpec(o.DaemonSet, plan) || deploytool.Of(&o.DaemonSet.ObjectMeta, "spec", "template") != "" {
 		undo = "deploy a template that works"
 	}
 	switch {

@@ -27,7 +27,9 @@ func Unattended(ds *appsv1.DaemonSet) string {
 		return ""
 	}
 	program := "daemonplan-steer"
-	if steer.HasOwnPolicy(ds) {
+	if selected := ds.Annotations[steer.ProgramAnnotation]; selected != "" {
+		program = fmt.Sprintf("the program %.200q", selected)
+	} else if steer.HasOwnPolicy(ds) {
 		program = condition.Reporter(ds)
 	}
 	return "No program has responded yet. Check that " + program + " runs, because nothing else replaces outdated pods."

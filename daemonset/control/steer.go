@@ -143,7 +143,19 @@ func HandBack(s daemonset.Snapshot) (Change, error) {
 	}
 	c.warnAboutMethod(&plan)
 	c.warnAboutPatches(s)
+	c.warnAboutOperator(s)
 	return c, nil
+}
+
+// warnAboutOperator covers a program that has more rules than the annotation, such as a gate in Go.
+func (c *Change) warnAboutOperator(s daemonset.Snapshot) {
+	label := steer.GateLabel(c.basis)
+	if held := slices.DeleteFunc(slices.Clone(s.Objects.Nodes), func(n *corev1.Node) bool { return n == nil || n.Labels[label] == "" }); len(held) > 0 {
+		c.warn("A gate in Go holds " + plain.Count(len(held), "node") + ". The update no longer waits for it, and prepares no further node.")
+	}
+	if c.basis.Annotations[steer.ProgramAnnotation] != "" && steer.IsSteered(c.basis) {
+		c.warn("If " + condition.Reporter(c.basis) + " is an operator, this bypasses its gate, and it can undo the change. End the steering there instead.")
+	}
 }
 
 func (c *Change) warnAboutMethod(plan *daemonset.Plan) {

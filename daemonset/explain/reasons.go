@@ -134,7 +134,7 @@ func policySentences(reason daemonset.Reason) (means, next string) {
 			"Correct the policy. The events of the DaemonSet contain the error."
 	case daemonset.Reason(steer.ProgramDecides):
 		return "The pod is outdated. A program chooses the next nodes by its own rollout policy, which the DaemonSet does not show.",
-			"The conditions of the DaemonSet show the phase. To see why each node waits, pass the policy with -policy."
+			"The conditions of the DaemonSet show the phase. To see why each node waits, pass the policy with --policy."
 	case daemonset.PartitionReached:
 		return "The pod is outdated, and the rollout policy keeps the outdated pod on some nodes.",
 			"To update more nodes, lower the partition in the policy."

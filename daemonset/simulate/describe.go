@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
+	"github.com/daemonplan/daemonplan/daemonset/steer"
 )
 
 // Describe returns the text form of a result for golden files: the summary, and then the states of each node with their
@@ -108,7 +109,9 @@ func Conclusion(r Result) string {
 	if r.restores() {
 		line("note", "In the states of the nodes, updated means the stable revision.")
 	}
-	if r.Rollout != nil {
+	if r.Rollout != nil && r.Rollout.Reason == steer.ProgramDecides {
+		line("next", "The simulation needs the rollout policy of the program, and no node updates without it. With dsplan, pass --policy FILE.")
+	} else if r.Rollout != nil {
 		line("phase", string(r.Rollout.Phase))
 		if r.Outcome != RolledBack { // the message would ask for the undo that has just happened
 			line("next", nextStep(r))

@@ -10,6 +10,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/condition"
+	"github.com/daemonplan/daemonplan/rollout/policy"
 )
 
 // The conditions in the status of a steered DaemonSet, besides daemonset.RolledOut. Tools such as kstatus and kubectl wait follow the first two.
@@ -46,13 +47,14 @@ func GateLabel(ds *appsv1.DaemonSet) string {
 
 // HandBack returns the decision for a DaemonSet without a rollout policy: its conditions become false. Apply [CleanUp] first.
 func HandBack(ds *appsv1.DaemonSet, now time.Time) Decision {
-	text := condition.Text{
-		Reason: "HandedBack", Since: now,
-		Message: "The rollout policy was removed. With the update strategy OnDelete, nothing deletes outdated pods now.",
+	cause, effect := "The rollout policy was removed. ", "With the update strategy OnDelete, nothing deletes outdated pods now."
+	if _, ok := ds.Annotations[policy.Annotation]; ok {
+		cause = "The program no longer steers this DaemonSet. "
 	}
 	if ds.Spec.UpdateStrategy.Type != appsv1.OnDeleteDaemonSetStrategyType {
-		text.Message = "The rollout policy was removed. The DaemonSet controller replaces outdated pods now."
+		effect = "The DaemonSet controller replaces outdated pods now."
 	}
+	text := condition.Text{Reason: "HandedBack", Message: cause + effect, Since: now}
 	return Decision{
 		Plan: daemonset.Plan{
 			DaemonSetRef: daemonset.Ref{Namespace: ds.Namespace, Name: ds.Name, UID: ds.UID},

@@ -76,15 +76,13 @@ func reportsRollout(ds *appsv1.DaemonSet) bool {
 // HasOwnPolicy reports whether the follower has a rollout policy that is not in [policy.Annotation]. An operator can have
 // it in its code or in a custom resource. Only the conditions and the record then show how far an update is.
 func HasOwnPolicy(ds *appsv1.DaemonSet) bool {
-	switch FollowerOf(ds) {
-	case BySteering:
-		return !IsRequested(ds)
-	case ByController: // examples/controller has no policy of its own, and a pause alone causes conditions too
-		annotated := metav1.HasAnnotation(ds.ObjectMeta, policy.Annotation) || metav1.HasAnnotation(ds.ObjectMeta, policy.PausedAnnotation)
-		return reportsRollout(ds) && !annotated && statusManager(ds) != ownManager
-	default:
-		return false
+	follower := FollowerOf(ds)
+	if follower != ByController {
+		return follower == BySteering && !IsRequested(ds)
 	}
+	// A pause alone causes conditions too, and examples/controller has no policy of its own.
+	annotated := metav1.HasAnnotation(ds.ObjectMeta, policy.Annotation) || metav1.HasAnnotation(ds.ObjectMeta, policy.PausedAnnotation)
+	return reportsRollout(ds) && !annotated && statusManager(ds) != ownManager
 }
 
 func showsProblem(ds *appsv1.DaemonSet, problem Phase) bool {

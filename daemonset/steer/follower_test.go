@@ -143,7 +143,10 @@ func byOperator(t *testing.T, s daemonset.Snapshot, policies ...rollout.Policy) 
 	pt.OnDelete()(s.Objects.DaemonSet)
 	d, err := steer.Next(s, steer.Options{Plan: daemonset.Options{Policy: policy.ForAll(policies...)}, Program: "operator", Record: true})
 	require.NoError(t, err)
-	s.Objects.DaemonSet.Status.Conditions, s.Objects.Revisions[1] = d.Conditions, d.Plan.Revisions[0].Revision
+	s.Objects.DaemonSet.Status.Conditions = d.Conditions
+	for _, record := range d.Plan.Revisions {
+		s.Objects.Revisions[1] = record.Revision
+	}
 	return s
 }
 
@@ -166,6 +169,7 @@ func TestStatusWithoutThePolicy(t *testing.T) {
 		{"between two nodes", byOperator(t, afterCanary(), canary), rollout.Updating, "InProgress"},
 		{"pause", byOperator(t, afterCanary(), policy.Pause()), "Paused", "InProgress"},
 		{"failure", byOperator(t, crashed, canary, policy.MaxFailed(1, time.Minute, false)), "TooManyFailed", "Failed"},
+		{"invalid", byOperator(t, afterCanary(), policy.Gate("example.com/a"), policy.Gate("example.com/b")), "InvalidPolicy", "Failed"},
 		{"left out", byOperator(t, afterCanary(), leaveOut), rollout.Complete, "Current"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

@@ -50,7 +50,7 @@ func Preview(s daemonset.Snapshot, o daemonset.Options) (daemonset.Plan, error) 
 		}
 		return Combine(plan, steering), nil
 	case hidden && plan.Rollout != nil:
-		showReport(&plan, &s.Objects)
+		showReport(&plan, &s)
 	case plan.Rollout == nil && ds.Spec.UpdateStrategy.Type != appsv1.OnDeleteDaemonSetStrategyType && showsProblem(ds, NotOnDelete):
 		plan.Rollout = &daemonset.Rollout{}
 		showProblem(plan.Rollout, ds)
@@ -59,7 +59,7 @@ func Preview(s daemonset.Snapshot, o daemonset.Options) (daemonset.Plan, error) 
 }
 
 // previewSteering returns the plan of the program that steers, as far as it is known.
-func previewSteering(s daemonset.Snapshot, o daemonset.Options, hidden bool) (daemonset.Plan, error) { //nolint:revive // see hidesPolicy
+func previewSteering(s daemonset.Snapshot, o daemonset.Options, hidden bool) (daemonset.Plan, error) {
 	ds := s.Objects.DaemonSet
 	label, read := GateLabel(ds), o.Policy
 	if slices.ContainsFunc(s.Objects.Nodes, func(n *corev1.Node) bool { return n != nil && n.Labels[label] != "" }) {
@@ -72,10 +72,10 @@ func previewSteering(s daemonset.Snapshot, o daemonset.Options, hidden bool) (da
 	switch {
 	case plan.Rollout == nil:
 		return plan, err
-	case showsProblem(ds, OtherProgram):
+	case showsProblem(ds, OtherProgram), !hidden && refusesPolicy(&plan, &s):
 		showProblem(plan.Rollout, ds)
 	case hidden:
-		showReport(&plan, &s.Objects)
+		showReport(&plan, &s)
 	default:
 		return plan, nil
 	}

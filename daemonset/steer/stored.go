@@ -20,12 +20,18 @@ func showProblem(r *daemonset.Rollout, ds *appsv1.DaemonSet) {
 	r.Phase, r.Stalled, r.Message = rollout.Phase(stalled.Reason), true, stalled.Message
 }
 
+// refusesPolicy reports whether the selected program finds the policy invalid. An operator can add a gate that the plan lacks.
+func refusesPolicy(plan *daemonset.Plan, s *daemonset.Snapshot) bool {
+	ds := s.Objects.DaemonSet
+	return ds.Annotations[ProgramAnnotation] != "" && showsProblem(ds, InvalidPolicy) && !plan.Rollout.Stalled && !awaitsResponse(plan, s)
+}
+
 // showReport corrects a plan that was made without the policy, by the conditions of the program that has it.
-func showReport(plan *daemonset.Plan, o *daemonset.Objects) {
-	ds, r := o.DaemonSet, plan.Rollout
+func showReport(plan *daemonset.Plan, s *daemonset.Snapshot) {
+	ds, r := s.Objects.DaemonSet, plan.Rollout
 	plan.Revisions = slices.DeleteFunc(plan.Revisions, daemonset.RevisionChange.OnlyRecord)
 	r.Reason = ProgramDecides
-	if r.IsRejected() { // the record shows this, whatever the policy
+	if r.IsRejected() || Phase(r.Phase) == UnreadableRecord { // the record shows this, whatever the policy
 		return
 	}
 	report := condition.Of(ds, daemonset.RolledOut)
@@ -33,31 +39,37 @@ func showReport(plan *daemonset.Plan, o *daemonset.Objects) {
 	if report.Status == corev1.ConditionTrue {
 		r.Phase = rollout.Complete
 	}
-	if isOutOfDate(plan, o) {
+	if isOutOfDate(plan, s) {
 		r.Phase, r.Stalled, r.Message = rollout.Updating, false, fmt.Sprintf("The last change has no response yet from %s.", condition.Reporter(ds))
 	}
 }
 
 // isOutOfDate reports whether the DaemonSet or its revisions contradict the stored phase, which is that of the plan.
 // Other versions write the messages, so it looks only for the names that the command in a message cannot do without.
-func isOutOfDate(plan *daemonset.Plan, o *daemonset.Objects) bool {
-	ds, r := o.DaemonSet, plan.Rollout
-	switch Phase(r.Phase) {
-	case "", Rejected:
+func isOutOfDate(plan *daemonset.Plan, s *daemonset.Snapshot) bool {
+	ds, r := s.Objects.DaemonSet, plan.Rollout
+	switch phase := Phase(r.Phase); { //nolint:staticcheck // most phases need no case
+	case phase == "", phase == Rejected:
 		return true
-	case Complete:
+	case phase == Complete:
 		return condition.Of(ds, daemonset.RolledOut).Reason != fmt.Sprint("Generation", ds.Generation)
-	case AwaitingApproval:
+	case phase == AwaitingApproval:
 		return !strings.Contains(r.Message, r.Approval)
-	case AwaitingAnalysis:
+	case phase == AwaitingAnalysis:
 		return !strings.Contains(r.Message, plan.Revision.Hash)
-	case Paused:
+	case phase == Paused:
 		return strings.Contains(r.Message, policy.PausedAnnotation) && ds.Annotations[policy.PausedAnnotation] == ""
-	case SpecNotObserved:
-		return false
-	default: // a failure of the last release must not count against the next one
-		return r.Stalled && condition.IsTrue(ds, Recorded) && !slices.ContainsFunc(o.Revisions, func(c *appsv1.ControllerRevision) bool {
-			return c != nil && c.Name == plan.Revision.Name && c.Annotations[daemonset.RecordAnnotation] != ""
-		})
 	}
+	// A failure of the last release must not count against the next one.
+	return r.Stalled && Phase(r.Phase) != SpecNotObserved && awaitsResponse(plan, s)
+}
+
+// awaitsResponse reports whether a program that writes records has not responded to the current revision yet. With an invalid
+// policy it writes no record, so only time can tell.
+func awaitsResponse(plan *daemonset.Plan, s *daemonset.Snapshot) bool {
+	ds := s.Objects.DaemonSet
+	return condition.IsTrue(ds, Recorded) && !slices.ContainsFunc(s.Objects.Revisions, func(r *appsv1.ControllerRevision) bool {
+		return r != nil && r.Name == plan.Revision.Name &&
+			(r.Annotations[daemonset.RecordAnnotation] != "" || showsProblem(ds, InvalidPolicy) && s.Now.Sub(r.CreationTimestamp.Time) > observeLimit)
+	})
 }

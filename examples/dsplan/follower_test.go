@@ -37,7 +37,7 @@ func TestWhoFollowsThePolicy(t *testing.T) {
 			"stored problem", rolling(condition+", {type: Stalled, status: 'True', reason: NotOnDelete, message: Set it.}", "steer"), nil,
 			"note: no program follows", "rollout: NotOnDelete: Set it.", "Complete after",
 		},
-		{"operator", ofOperator, nil, "note: the program .* has its own rollout policy", "Waiting.*ProgramDecides", "waiting +ProgramDecides"},
+		{"operator", ofOperator, nil, "note: the program .* has its own rollout policy", "Waiting.*ProgramDecides", "(?s)waiting +ProgramDecides.*next +The simulation needs the rollout policy"},
 		{"operator with -policy", ofOperator, policy, "", "AwaitingApproval", "AwaitingApproval"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

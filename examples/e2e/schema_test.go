@@ -22,6 +22,7 @@ func TestSpecSchema(t *testing.T) {
 }
 
 func checkSpecSchema(t *testing.T, opts controlplane.Options) {
+	t.Helper()
 	plane := startPlane(t, opts)
 	for _, args := range [][]string{
 		{"apply", "-f", "crd/testdata/test.example.com_samples.yaml"}, {"wait", "--for=condition=Established", "crd/samples.test.example.com"},

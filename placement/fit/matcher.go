@@ -21,6 +21,7 @@
 //
 // A pod requests example.com/gpu, and a node lists none. The pod can still fit, because a DeviceClass can supply the
 // resource. The finding is then [placement.FitUnknown], unless [Options.DeviceClasses] or the replaced pod shows the answer.
+// With a kubelet before v1.34, the pod does not fit.
 // A needed feature is unknown too, if the node has neither declared features nor a kubelet version.
 //
 // The decision is Suspend, because the kubelet would start a bound pod without its device. Callers that leave the binding to

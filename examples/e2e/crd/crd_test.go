@@ -9,6 +9,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/status"
+	"github.com/daemonplan/daemonplan/internal/gen"
+	"github.com/daemonplan/daemonplan/rollout/policy"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"k8s.io/apiextensions-apiserver/pkg/apis/apiextensions"
@@ -23,11 +27,7 @@ import (
 	celconfig "k8s.io/apiserver/pkg/apis/cel"
 	"sigs.k8s.io/yaml"
 
-	"github.com/daemonplan/daemonplan/daemonset"
-	"github.com/daemonplan/daemonplan/daemonset/status"
 	v1 "github.com/daemonplan/daemonplan/examples/e2e/crd/testdata/v1"
-	"github.com/daemonplan/daemonplan/internal/gen"
-	"github.com/daemonplan/daemonplan/rollout/policy"
 )
 
 // server returns a function that checks a Sample in JSON as the API server does, and returns what it would store.

@@ -5,13 +5,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/status"
+	"github.com/daemonplan/daemonplan/rollout/policy"
 	"github.com/stretchr/testify/assert"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
-	"github.com/daemonplan/daemonplan/daemonset"
-	"github.com/daemonplan/daemonplan/daemonset/status"
 	v1 "github.com/daemonplan/daemonplan/examples/e2e/crd/testdata/v1"
-	"github.com/daemonplan/daemonplan/rollout/policy"
 )
 
 // TestDeepCopies fails for a new field that a copy forgets or shares.

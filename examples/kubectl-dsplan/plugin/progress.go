@@ -16,7 +16,7 @@ import (
 
 // progress returns the details of a DaemonSet. Its next step names the commands of the plugin.
 func (s *statusReader) progress(report status.Report, ds *appsv1.DaemonSet) string {
-	if _, note := steer.Assume(ds, steer.ProgramOptions()); note != "" && report.Phase != status.Complete {
+	if _, note := steer.Assume(ds, steer.ProgramOptions()); note != "" && (report.Phase != status.Complete || !steer.HasOwnPolicy(ds)) {
 		s.noteOnce(ds.Namespace + "/" + ds.Name + ": " + note)
 	}
 	if report.Rollout != nil {

@@ -67,7 +67,7 @@ type operator struct {
 // Reconcile writes the DaemonSet. The policy goes into an annotation, so that it changes together with the template.
 func (o operator) Reconcile(ctx context.Context, d *Driver) (ctrl.Result, error) {
 	d.Spec.Rollout.Canary = cmp.Or(d.Spec.Rollout.Canary, &policy.CanarySpec{Nodes: new(intstr.FromInt32(1))})
-	d.Spec.Rollout.KeepSpec = true // only the operator writes the template
+	d.Spec.Rollout.KeepSpec = true             // only the operator writes the template
 	rollout, _ := json.Marshal(d.Spec.Rollout) // cannot fail for this type
 	labels := map[string]string{prefix + "name": d.Name}
 	pod := core.PodSpec().WithNodeSelector(d.Spec.NodeSelector).WithContainers(core.Container().WithName("driver").WithImage(d.Spec.Image))

@@ -5,10 +5,9 @@ import (
 	"io"
 	"regexp"
 
-	appsv1 "k8s.io/api/apps/v1"
-
 	"github.com/daemonplan/daemonplan/daemonset/steer"
 	"github.com/daemonplan/daemonplan/rollout/policy"
+	appsv1 "k8s.io/api/apps/v1"
 )
 
 // maxPolicyFile ends the reading of a wrong or endless file.
