@@ -13,7 +13,6 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/daemonplan/daemonplan/internal/ptr"
-	"github.com/daemonplan/daemonplan/rollout"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
 
@@ -57,25 +56,24 @@ func Image(image string) DaemonSetOption {
 	return func(ds *appsv1.DaemonSet) { ds.Spec.Template.Spec.Containers[0].Image = image }
 }
 
-// MaxUnavailable sets maxUnavailable to a number such as "2" or a percentage such as "10%". With surge, it stays 0.
+// MaxUnavailable sets maxUnavailable to a number such as "2" or a percentage such as "10%".
 func MaxUnavailable(limit string) DaemonSetOption {
-	return changeBudget(func(b *appsv1.RollingUpdateDaemonSet) { b.MaxUnavailable = ptr.To(intstr.Parse(limit)) })
+	return func(ds *appsv1.DaemonSet) { budgetOf(ds).MaxUnavailable = ptr.To(intstr.Parse(limit)) }
 }
 
-// MaxSurge sets maxSurge in the same way. Unless that is 0, maxUnavailable becomes 0, because the API allows only one of them.
+// MaxSurge sets maxSurge in the same way, and maxUnavailable to 0, because the API allows only one of them.
 func MaxSurge(limit string) DaemonSetOption {
-	return changeBudget(func(b *appsv1.RollingUpdateDaemonSet) { b.MaxSurge = ptr.To(intstr.Parse(limit)) })
+	return func(ds *appsv1.DaemonSet) {
+		b := budgetOf(ds)
+		b.MaxUnavailable, b.MaxSurge = ptr.To(intstr.FromInt32(0)), ptr.To(intstr.Parse(limit))
+	}
 }
 
-func changeBudget(change func(*appsv1.RollingUpdateDaemonSet)) DaemonSetOption {
-	return func(ds *appsv1.DaemonSet) {
-		b := cmp.Or(ds.Spec.UpdateStrategy.RollingUpdate, &appsv1.RollingUpdateDaemonSet{})
-		change(b)
-		if surge, _ := rollout.Scale(b.MaxSurge, 0, 100); surge > 0 || b.MaxUnavailable == nil {
-			b.MaxUnavailable = &intstr.IntOrString{}
-		}
-		ds.Spec.UpdateStrategy.RollingUpdate = b
-	}
+// budgetOf adds the field rollingUpdate if it is missing, as after OnDelete.
+func budgetOf(ds *appsv1.DaemonSet) *appsv1.RollingUpdateDaemonSet {
+	strategy := &ds.Spec.UpdateStrategy
+	strategy.RollingUpdate = cmp.Or(strategy.RollingUpdate, &appsv1.RollingUpdateDaemonSet{})
+	return strategy.RollingUpdate
 }
 
 // OnDelete sets the update strategy OnDelete. It keeps [MaxUnavailable], which is the budget of steering.

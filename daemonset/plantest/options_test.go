@@ -16,13 +16,12 @@ import (
 )
 
 func TestOrderOfStrategyOptions(t *testing.T) {
-	for _, tt := range []struct{ unavailable, surge, want string }{{"2", "0", "2"}, {"0", "1", "0"}, {"2", "10%", "0"}} {
-		all := options{plantest.OnDelete(), plantest.MaxUnavailable(tt.unavailable), plantest.MaxSurge(tt.surge)}
-		for _, order := range [][3]int{{0, 1, 2}, {0, 2, 1}, {1, 0, 2}, {1, 2, 0}, {2, 0, 1}, {2, 1, 0}} {
-			got := plantest.DaemonSet("a/b", all[order[0]], all[order[1]], all[order[2]]).Spec.UpdateStrategy
-			require.Equal(t, []string{"OnDelete", tt.want, tt.surge},
-				[]string{string(got.Type), got.RollingUpdate.MaxUnavailable.String(), got.RollingUpdate.MaxSurge.String()}, order)
-		}
+	for _, budget := range (options{plantest.MaxUnavailable("2"), plantest.MaxSurge("10%")}) {
+		want := plantest.DaemonSet("a/b", budget).Spec.UpdateStrategy
+		want.Type = appsv1.OnDeleteDaemonSetStrategyType
+		require.NotNil(t, want.RollingUpdate.MaxUnavailable)
+		require.Equal(t, want, plantest.DaemonSet("a/b", plantest.OnDelete(), budget).Spec.UpdateStrategy)
+		require.Equal(t, want, plantest.DaemonSet("a/b", budget, plantest.OnDelete()).Spec.UpdateStrategy)
 	}
 	require.Nil(t, plantest.DaemonSet("a/b", plantest.OnDelete()).Spec.UpdateStrategy.RollingUpdate)
 
