@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"net"
 	"os"
 	"strconv"
@@ -60,18 +61,22 @@ func (p *Plane) connect(ctx context.Context) error {
 	return p.bindStockRoles(ctx)
 }
 
-// freePorts returns different ports of 127.0.0.1 that no process uses.
+// freePorts returns different ports of 127.0.0.1 that no process uses. They are below the range from which the system assigns
+// ports, because a proxy or a connection could otherwise get one before its component starts.
 func freePorts(count int) ([]int, error) {
+	const first, firstAssigned = 10000, 32768
 	var ports []int
-	for range count {
-		listener, err := net.Listen("tcp", "127.0.0.1:0")
+	for _, offset := range rand.Perm(firstAssigned - first) {
+		listener, err := net.Listen("tcp", fmt.Sprint("127.0.0.1:", first+offset))
 		if err != nil {
-			return nil, err
+			continue
 		}
-		defer func() { _ = listener.Close() }() // after the loop, so that the ports differ
-		ports = append(ports, listener.Addr().(*net.TCPAddr).Port)
+		_ = listener.Close()
+		if ports = append(ports, first+offset); len(ports) == count {
+			return ports, nil
+		}
 	}
-	return ports, nil
+	return nil, errors.New("127.0.0.1 has no free ports")
 }
 
 func (p *Plane) startEtcd(clientPort, peerPort int) error {
