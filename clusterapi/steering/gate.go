@@ -26,7 +26,8 @@ import (
 // A step can be repeated even after it was done, so it must be idempotent. Calls for different DaemonSets can run in parallel.
 //
 // Each node for which a preparation has begun is released, also after a restart or an abort. That happens once its pod is
-// available, or at once in a hand-back. A deleted node is not released. The nodes of a deleted DaemonSet keep the label
+// available, or at once in a hand-back. A node is also released without a working pod if the daemon was broken there before, or
+// if tolerateFailed covers it. A deleted node is not released. The nodes of a deleted DaemonSet keep the label
 // [steer.GateLabel] until it exists again.
 type Gate func(ctx context.Context, step GateStep) (done bool, err error)
 
@@ -53,16 +54,14 @@ type gateNode struct {
 func (s *syncer) gateNodes(snapshot daemonset.Snapshot, plan *daemonset.Plan) []gateNode {
 	ds := snapshot.Objects.DaemonSet
 	key, pods, handsBack := steer.GateLabel(ds), livePods(&snapshot.Objects), !s.steers(ds)
-	matcher, eligible := placement.NewMatcher(&ds.Spec.Template.Spec, s.plan.Placement), 0
+	matcher := placement.NewMatcher(&ds.Spec.Template.Spec, s.plan.Placement)
+	isExcluded := func(node *corev1.Node) bool { return !matcher.Decide(node).ShouldContinueRunning() }
 	var held, requested []gateNode
 	for _, node := range snapshot.Objects.Nodes {
-		n, pod, needsPod := gateNode{ds: ds, node: node, label: node.Labels[key]}, pods[node.Name], matcher.Decide(node).ShouldContinueRunning()
-		if needsPod {
-			eligible++
-		}
+		n, pod := gateNode{ds: ds, node: node, label: node.Labels[key]}, pods[node.Name]
 		if tokenOf(pod) != "" {
 			n.nextLabel = answer(plan, n, pod)
-		} else if needsPod && !handsBack && !isAvailable(ds, pod, snapshot.Now) {
+		} else if n.label != "" && !handsBack && !isExcluded(node) && awaitsPod(plan, n, pod, snapshot.Now) {
 			n.nextLabel = n.label
 		}
 		if n.label != "" {
@@ -71,8 +70,13 @@ func (s *syncer) gateNodes(snapshot daemonset.Snapshot, plan *daemonset.Plan) []
 			requested = append(requested, n)
 		}
 	}
-	budget, _ := rollout.BudgetFor(rollout.WithoutSurge(ds.Spec.UpdateStrategy), eligible) // the plan reports an error
-	return append(held, requested[:min(len(requested), max(max(budget.MaxUnavailable, 1)-len(held), 0))]...)
+	if len(requested) == 0 {
+		return held
+	}
+	eligible := slices.DeleteFunc(slices.Clone(snapshot.Objects.Nodes), isExcluded)
+	budget, _ := rollout.BudgetFor(rollout.WithoutSurge(ds.Spec.UpdateStrategy), len(eligible)) // the plan reports an error
+	free := max(budget.MaxUnavailable, 1) - len(held)
+	return append(held, requested[:min(len(requested), max(free, 0))]...)
 }
 
 // livePods returns the pods of the DaemonSet by node. Of several, it prefers one with a request.
@@ -105,12 +109,17 @@ func answer(plan *daemonset.Plan, n gateNode, pod *corev1.Pod) string {
 	return rollout.GateWorking
 }
 
-func isAvailable(ds *appsv1.DaemonSet, pod *corev1.Pod, now time.Time) bool {
+// awaitsPod reports whether a held node must wait for an available pod. A sick or tolerated node need not, because it would
+// otherwise use the budget of this update and of all later ones.
+func awaitsPod(plan *daemonset.Plan, n gateNode, pod *corev1.Pod, now time.Time) bool {
 	if pod == nil {
-		return false
+		return true
 	}
-	health, _ := rollout.HealthOf(pod, ds.Spec.MinReadySeconds, now)
-	return health == rollout.Available
+	excuses := func(g rollout.NodeGroup) bool {
+		return (g.Reason == rollout.Sick || g.Reason == rollout.Tolerated) && slices.Contains(g.Nodes, n.node.Name)
+	}
+	health, _ := rollout.HealthOf(pod, n.ds.Spec.MinReadySeconds, now)
+	return health != rollout.Available && (plan.Rollout == nil || !slices.ContainsFunc(plan.Rollout.NeedHelpBy, excuses))
 }
 
 // runGate does the next step on each node. A failure on one node does not delay the others.

@@ -17,6 +17,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/daemonplan/daemonplan/clusterapi"
 	"github.com/daemonplan/daemonplan/clusterapi/fake"
@@ -358,6 +359,43 @@ func TestGateKeepsNodeWithBrokenPod(t *testing.T) {
 	w.edit(plantest.Image("v3"))
 	w.run(10 * time.Minute)
 	assert.Equal(t, "Complete v3 v3 v3", w.state())
+}
+
+// TestGateBesideSickNode ships two good releases. The daemon does not work on n2, before the first one or since then.
+func TestGateBesideSickNode(t *testing.T) {
+	for _, lastWorking := range []string{"none", "v1"} {
+		w, g := newWorld(t, 6), newGate()
+		runUntil := func(done func() bool) {
+			for end := w.cluster.Now().Add(time.Hour); !done() && w.cluster.Now().Before(end); w.run(time.Millisecond) {
+				if image := w.images()["n2"]; image != lastWorking && (image != "" || lastWorking == "none") {
+					w.cluster.SetPodBehaviorOn("n2", fake.PodBehavior{Outcome: fake.NeverReady})
+				}
+			}
+		}
+		w.addOperator(steering.Options{Gate: g.step}, policy.Canary(1), policy.MaxFailed(1, 5*time.Minute, false), policy.Tolerate(intstr.FromInt32(1)))
+		start := w.cluster.Now()
+		runUntil(func() bool { return w.cluster.Now().Sub(start) > 20*time.Minute })
+		for _, image := range []string{"v2", "v3"} {
+			must(fake.Edit(w.cluster, agent(), plantest.Image(image)))
+			want := "Complete" + strings.Repeat(" "+image, 6)
+			runUntil(func() bool { return w.state() == want })
+			require.Equal(t, want, w.state(), lastWorking)
+			require.EqualValues(t, 5, w.daemonSet().Status.NumberReady, lastWorking)
+			require.Empty(t, g.prepared)
+			w.run(10 * time.Minute)
+		}
+	}
+}
+
+// TestGateKeepsCanaryOfBadRelease checks that tolerateFailed does not release the node.
+func TestGateKeepsCanaryOfBadRelease(t *testing.T) {
+	w, g := withGate(t, policy.Canary(1), policy.MaxFailed(1, 5*time.Minute, false), policy.Tolerate(intstr.FromInt32(1)))
+	for g.open = true; w.images()["n0"] != "v2"; {
+		w.run(time.Millisecond)
+	}
+	w.cluster.SetPodBehaviorOn("n0", fake.PodBehavior{Outcome: fake.NeverReady})
+	w.run(30 * time.Minute)
+	assert.Equal(t, "TooManyFailed v2* v1 v1", w.state())
 }
 
 func TestHandBackReleasesNodeWithBrokenPod(t *testing.T) {

@@ -52,7 +52,7 @@ func Steer(s daemonset.Snapshot, text []byte) (Change, error) {
 	c.warnAboutPolicy(specOf(after.Objects.DaemonSet), &plan)
 	c.warnAboutDeployTool()
 	if steer.HasOwnPolicy(ds) {
-		c.warn("This policy can have no effect, because " + condition.Reporter(ds) + " has used its own.")
+		c.warn("This policy may be ignored, because " + condition.Reporter(ds) + " has a policy of its own.")
 	}
 	return c, nil
 }

@@ -30,8 +30,8 @@ import (
 // Result.Final continues as it is. Such a run simulates the return of the pods, and ends with RolledBack if they all return.
 //
 // A new pod needs room next to the other pods of the snapshot: resources, the pod limit and host ports count, and so do the
-// operating system and the declared features of the node. Without room,
-// it preempts pods with a lower priority or stays pending. A node that shows no resources has enough of them.
+// operating system and the declared features of the node. Without room, it preempts pods with a lower priority or stays pending.
+// A node that shows no resources has enough of them.
 // A kubelet under pressure rejects three pods, and the fourth never starts. See Result.Capacity.
 //
 // The error is a *daemonset.InvalidError if no plan is possible, or it names the invalid field of the model.

@@ -183,8 +183,10 @@ func (e *evaluation) warnings() []string {
 	if text := cmp.Or(inspect.GivenUp(e.plan.Rollout), e.givenUp); text != "" {
 		texts = append(texts, text)
 	}
-	if _, note := steer.Assume(e.ds, e.options.Plan); note != "" && e.plan.Rollout == nil && steer.FollowerOf(e.ds) == steer.ByNobody {
-		texts = append(texts, "no program follows the rollout policy")
+	if e.plan.Rollout == nil && steer.FollowerOf(e.ds) == steer.ByNobody {
+		if _, note := steer.Assume(e.ds, e.options.Plan); note != "" {
+			texts = append(texts, "no program follows the rollout policy")
+		}
 	}
 	for _, w := range e.plan.Warnings {
 		switch w.Reason {
