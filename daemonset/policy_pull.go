@@ -11,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset/internal/method"
+	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -119,13 +120,13 @@ func (a *attempt) keepsPull(plan *Plan, pull *corev1.Pod) bool {
 	case a.pullOn(a.index[pull.Spec.NodeName]) != pull:
 		return false
 	case state == rollout.PullRejected && retry.After(a.now):
-		plan.NextChange = earlier(plan.NextChange, planTime(retry))
+		plan.NextChange = kube.Earlier(plan.NextChange, planTime(retry))
 	case state == rollout.PullRejected:
 		return false
 	case state == rollout.PullRunning && a.undoes() && end.After(a.now):
-		plan.NextChange = earlier(plan.NextChange, planTime(end))
+		plan.NextChange = kube.Earlier(plan.NextChange, planTime(end))
 	case state == rollout.PullRunning && a.notesDelays() && retry.After(a.now):
-		plan.NextChange = earlier(plan.NextChange, planTime(retry))
+		plan.NextChange = kube.Earlier(plan.NextChange, planTime(retry))
 	}
 	return true
 }

@@ -6,6 +6,8 @@ import (
 	"math/bits"
 	"slices"
 	"time"
+
+	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
 // evidence adds up the facts of all nodes.
@@ -43,7 +45,7 @@ func (e *evidence) count(p *policyResult, by int) {
 	}
 	if p.facts.has(isBaking) {
 		countKey(&e.baking, p.terms.Until.UTC(), by)
-		e.bakedAt = later(e.bakedAt, p.terms.Until.UTC())
+		e.bakedAt = kube.Later(e.bakedAt, p.terms.Until.UTC())
 	}
 }
 

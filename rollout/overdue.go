@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
 // A node is overdue if the update makes no progress there, although no pod is broken. That needs a person, but no rollback.
@@ -44,7 +46,7 @@ func (s *nodeState) isPartOfUpdate(p Pod) bool {
 // terminatesTooLong reports whether a terminating pod still exists a deadline after its grace period. A node that returns
 // from an outage gets a new deadline.
 func (s *nodeState) terminatesTooLong(p *Pod) bool {
-	return s.hasCome(later(p.Object.DeletionTimestamp.Time, s.readyChanged()).Add(s.deadline()))
+	return s.hasCome(kube.Later(p.Object.DeletionTimestamp.Time, s.readyChanged()).Add(s.deadline()))
 }
 
 // flaps reports whether the readiness of the node or its pod has changed again, a deadline after Record.Unsteady noted it.
@@ -63,7 +65,7 @@ func (s *nodeState) newestPod() *Pod { return cmp.Or(s.updated, s.outdated) }
 
 // lastChange returns when the readiness of the node or of its newest pod last changed.
 func (s *nodeState) lastChange() time.Time {
-	return later(ReadyChanged(s.newestPod().Object), s.readyChanged())
+	return kube.Later(ReadyChanged(s.newestPod().Object), s.readyChanged())
 }
 
 // waitsForSteadyPod reports whether the newest pod must still become available, or bake in the open stage.

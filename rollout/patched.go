@@ -6,6 +6,8 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
 // PatchAnnotation contains the [Patch] of a pod in JSON.
@@ -59,7 +61,7 @@ func (p *Patch) Started(pod *corev1.Pod) (time.Time, bool) {
 		if i < 0 || !old.isReplacedBy(&statuses[i]) || statuses[i].State.Running == nil || !statuses[i].Ready {
 			return p.Time, false
 		}
-		at = later(at, statuses[i].State.Running.StartedAt.Time)
+		at = kube.Later(at, statuses[i].State.Running.StartedAt.Time)
 	}
 	return at, true
 }
@@ -91,12 +93,5 @@ func afterPatch(pod *corev1.Pod, since time.Time) (time.Time, bool) {
 		return since, true
 	}
 	started, ok := p.Started(pod)
-	return later(since, started), ok
-}
-
-func later(a, b time.Time) time.Time {
-	if b.After(a) {
-		return b
-	}
-	return a
+	return kube.Later(since, started), ok
 }

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
 // Policy changes the order, pace and extent of a rolling update. Only Rules.KeepStable affects which nodes run a pod. A policy never allows
@@ -217,7 +219,7 @@ func (t Terms) and(o Terms) Terms {
 		Pending:    t.Pending || o.Pending,
 		Failed:     t.Failed || o.Failed,
 		UsesBudget: t.UsesBudget || o.UsesBudget,
-		Until:      earlier(t.Until, o.Until),
+		Until:      kube.Earlier(t.Until, o.Until),
 	}
 }
 
@@ -228,7 +230,7 @@ func (p Pace) and(o Pace) Pace {
 		all = o
 	}
 	if all.Partition < AllNodes { // the other partition can become larger
-		all.Until = earlier(p.Until, o.Until)
+		all.Until = kube.Earlier(p.Until, o.Until)
 	}
 	all.Canary = max(p.Canary, o.Canary)
 	all.InOrder = p.InOrder || o.InOrder
@@ -243,14 +245,6 @@ func (p Pace) and(o Pace) Pace {
 // stricter returns the smaller limit. Zero means no limit.
 func stricter(a, b int) int {
 	if a == 0 || b > 0 && b < a {
-		return b
-	}
-	return a
-}
-
-// earlier returns the earlier time. Zero means never.
-func earlier(a, b time.Time) time.Time {
-	if a.IsZero() || !b.IsZero() && b.Before(a) {
 		return b
 	}
 	return a

@@ -6,6 +6,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/internal/pulls"
 )
 
@@ -31,7 +32,7 @@ func PullStateOf(pod *corev1.Pod) PullState {
 	switch {
 	case len(statuses) >= max(len(pod.Spec.Containers), 1) && len(lacking) == 0:
 		return PullDone
-	case pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded:
+	case kube.Finished(pod):
 		return PullRejected
 	case slices.ContainsFunc(lacking, func(c corev1.ContainerStatus) bool { return isError(c.State.Waiting) }):
 		return PullFailing
@@ -76,7 +77,7 @@ func (s *nodeState) readPull() pullProblem {
 		if since, waits := s.pullWaitsSince(state); waits && s.hasLasted(since, s.deadline()) {
 			return pullBlocked
 		}
-	case s.hasLasted(later(s.Pull.CreationTimestamp.Time, wait.Since), s.deadline()):
+	case s.hasLasted(kube.Later(s.Pull.CreationTimestamp.Time, wait.Since), s.deadline()):
 		return imageErrorCounts
 	case s.hasLasted(s.Pull.CreationTimestamp.Time, time.Minute):
 		return imageErrorStalls
@@ -102,7 +103,7 @@ func (s *nodeState) pullWaitsSince(state PullState) (time.Time, bool) {
 
 // hasLasted reports whether a time has passed since an event, and since the node became ready.
 func (s *nodeState) hasLasted(since time.Time, d time.Duration) bool {
-	return s.hasCome(later(since, s.readyChanged()).Add(d))
+	return s.hasCome(kube.Later(since, s.readyChanged()).Add(d))
 }
 
 // hasTolerablePull reports whether Rules.Tolerate can leave out a node with a blocked pull. It is false if Record.PullWaits is full,

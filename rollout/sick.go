@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
 // A node is sick if the daemon was broken there before the update touched it. The record must remember that, because the update
@@ -38,7 +40,7 @@ func (s *nodeState) failsOnReadyNode(p *Pod) bool {
 	case p.Health == NotReady && (cannotStart || p.Object.Status.Phase == corev1.PodFailed && !endedByShutdown(p.Object)):
 		return true
 	case p.Health == NotReady:
-		return s.hasCome(later(BrokenAt(p.Object, s.deadline()), s.readyChanged().Add(s.deadline())))
+		return s.hasCome(kube.Later(BrokenAt(p.Object, s.deadline()), s.readyChanged().Add(s.deadline())))
 	}
 	return s.hasJustCrashed(p)
 }
@@ -63,7 +65,7 @@ func (s *nodeState) waitsForHealing() bool {
 // it can fail as late as the old one did.
 func (s *nodeState) isHealed() bool {
 	if p := s.updated; p != nil {
-		return s.attempt.isStable() && s.isComplete() && s.hasCome(later(ReadyChanged(p.Object).Add(s.deadline()), recoveredAt(p.Object, s.deadline())))
+		return s.attempt.isStable() && s.isComplete() && s.hasCome(kube.Later(ReadyChanged(p.Object).Add(s.deadline()), recoveredAt(p.Object, s.deadline())))
 	}
 	return s.works() && s.outdated.available() && !s.hasJustCrashed(s.outdated)
 }

@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/placement"
 )
 
@@ -88,11 +89,11 @@ const (
 
 func phaseOf(pod *corev1.Pod) podPhase {
 	switch {
-	case pod.DeletionTimestamp != nil && isFinished(pod):
+	case pod.DeletionTimestamp != nil && kube.Finished(pod):
 		return podStopped
 	case pod.DeletionTimestamp != nil:
 		return podTerminating
-	case isFinished(pod):
+	case kube.Finished(pod):
 		return podFinished
 	case pod.Spec.NodeName == "":
 		return podPending
@@ -218,7 +219,7 @@ func (c *Cluster) nextOutcome(behavior PodBehavior, since time.Time) podChange {
 
 // deleteLostPod deletes a pod whose node does not exist any more, as the pod garbage collector does.
 func (c *Cluster) deleteLostPod(pod *corev1.Pod) {
-	if !isFinished(pod) {
+	if !kube.Finished(pod) {
 		pod = c.pods.edit(pod, func(pod *corev1.Pod) { c.finishPod(pod, corev1.PodFailed) })
 	}
 	c.pods.end(pod, *metav1.NewDeleteOptions(0))
@@ -228,10 +229,6 @@ func (c *Cluster) deleteLostPod(pod *corev1.Pod) {
 func (c *Cluster) withJitter(pod *corev1.Pod, phase podPhase, d time.Duration) time.Duration {
 	share := c.random("takes", string(pod.UID), strconv.Itoa(int(phase))).Float64()
 	return d + time.Duration(float64(d)*0.2*share)
-}
-
-func isFinished(pod *corev1.Pod) bool {
-	return pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded
 }
 
 func isReady(pod *corev1.Pod) bool {

@@ -8,6 +8,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
 // TerminateNamespace deletes a namespace and its objects. The API server then refuses new objects with a
@@ -43,7 +45,7 @@ func (c *Cluster) checkQuota(obj metav1.Object) error {
 	if _, isPod := obj.(*corev1.Pod); !isPod || !ok || limit < 0 {
 		return nil
 	}
-	running := slices.DeleteFunc(c.pods.objects.in(obj.GetNamespace()), isFinished)
+	running := slices.DeleteFunc(c.pods.objects.in(obj.GetNamespace()), kube.Finished)
 	if len(running) < limit {
 		return nil
 	}

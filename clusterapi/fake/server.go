@@ -16,6 +16,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
 // objectList contains objects sorted by namespace and name. Nothing modifies the objects.
@@ -245,7 +247,7 @@ func (s *store[T]) end(stored T, options metav1.DeleteOptions) {
 func gracePeriod(obj metav1.Object, requested *int64) int64 {
 	pod, ok := obj.(*corev1.Pod)
 	switch {
-	case !ok || pod.Spec.NodeName == "" || isFinished(pod):
+	case !ok || pod.Spec.NodeName == "" || kube.Finished(pod):
 		return 0
 	case requested != nil:
 		return *requested

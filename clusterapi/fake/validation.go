@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
-	"github.com/daemonplan/daemonplan/internal/lifecycle"
+	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
 // rules is the behavior of the API server that differs between kinds. The stored object is nil during a
@@ -29,7 +29,7 @@ func nodeRules() rules[*corev1.Node] {
 		kind:     NodeKind,
 		resource: corev1.Resource("nodes"),
 		prepare: func(node, stored *corev1.Node) {
-			if stored == nil && lifecycle.ReadyCondition(node) == nil {
+			if stored == nil && kube.ReadyCondition(node) == nil {
 				ready := corev1.NodeCondition{Type: corev1.NodeReady, Status: corev1.ConditionTrue, Reason: "KubeletReady"}
 				node.Status.Conditions = append(node.Status.Conditions, ready)
 			}

@@ -8,6 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/placement"
 )
 
@@ -38,18 +39,8 @@ func affectsRollouts(prev, cur *corev1.Node) bool {
 	if prev == nil || cur == nil {
 		return prev != cur
 	}
-	a, b := readyCondition(prev), readyCondition(cur)
+	a, b := cmp.Or(kube.ReadyCondition(prev), &corev1.NodeCondition{}), cmp.Or(kube.ReadyCondition(cur), &corev1.NodeCondition{})
 	return a.Status != b.Status || b.Status != corev1.ConditionTrue && !a.LastTransitionTime.Equal(&b.LastTransitionTime)
-}
-
-// readyCondition returns the Ready condition of the node, or an empty one.
-func readyCondition(node *corev1.Node) corev1.NodeCondition {
-	for _, c := range node.Status.Conditions {
-		if c.Type == corev1.NodeReady {
-			return c
-		}
-	}
-	return corev1.NodeCondition{}
 }
 
 // NodeChanged returns the DaemonSets that a node event affects. If [DaemonSetIndex.AffectsNode] returns false, it
@@ -96,7 +87,7 @@ func (ds *indexedDaemonSet) isAffected(prev, cur *corev1.Node, owners []*indexed
 func (x *DaemonSetIndex) ownersOf(pods []*corev1.Pod) []*indexedDaemonSet {
 	owners := make([]*indexedDaemonSet, 0, len(pods))
 	for _, pod := range pods {
-		if ds := x.ownerOf(pod); ds != nil && (pod.DeletionTimestamp == nil || !isFinished(pod)) {
+		if ds := x.ownerOf(pod); ds != nil && (pod.DeletionTimestamp == nil || !kube.Finished(pod)) {
 			owners = append(owners, ds)
 		}
 	}

@@ -63,7 +63,3 @@ func (x *DaemonSetIndex) adopters(pod *corev1.Pod) []types.NamespacedName {
 	}
 	return keys
 }
-
-func isFinished(pod *corev1.Pod) bool {
-	return pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded
-}

@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/placement"
 )
 
@@ -83,7 +84,7 @@ func (s *Suspensions) PodChanged(prev, cur *corev1.Pod) []types.NamespacedName {
 }
 
 func occupiedNode(pod *corev1.Pod) (node string, ok bool) {
-	if pod == nil || isFinished(pod) {
+	if pod == nil || kube.Finished(pod) {
 		return "", false
 	}
 	return placement.TargetNode(pod)

@@ -7,7 +7,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/daemonplan/daemonplan/internal/lifecycle"
+	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -84,7 +84,7 @@ func (s *simulation) fails(p rollout.Pod, v *view) bool {
 
 // outlastsNodeChange reports whether no shutdown, outage, boot or removal of the node explains a broken pod.
 func (s *simulation) outlastsNodeChange(p rollout.Pod, v *view) bool {
-	status, ready := &p.Object.Status, lifecycle.ReadyCondition(v.obj)
+	status, ready := &p.Object.Status, kube.ReadyCondition(v.obj)
 	ended := status.Phase == corev1.PodFailed
 	switch {
 	case ended && (v.removed() || status.Reason == "Terminated" || status.Reason == "NodeShutdown") && !s.hasPassed(rollout.ReadyChanged(p.Object), s.deadline()):

@@ -5,7 +5,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/daemonplan/daemonplan/internal/lifecycle"
+	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -53,7 +53,7 @@ type node struct {
 
 // readiness returns the status of the Ready condition. A node without this condition counts as ready.
 func (n *node) readiness() corev1.ConditionStatus {
-	if c := lifecycle.ReadyCondition(n.obj); c != nil {
+	if c := kube.ReadyCondition(n.obj); c != nil {
 		return c.Status
 	}
 	return corev1.ConditionTrue

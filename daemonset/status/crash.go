@@ -11,6 +11,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
+	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
 // By default, the kubelet of Kubernetes v1.37.2 doubles the delay between restarts, and forgets it after a stable run.
@@ -68,7 +69,7 @@ func (c crash) recovered(now time.Time) bool {
 	}
 	started := c.end.FinishedAt.Time
 	if c.State.Running != nil {
-		started = latest(started, c.State.Running.StartedAt.Time)
+		started = kube.Later(started, c.State.Running.StartedAt.Time)
 	}
 	enough := stableRun
 	if c.Ready {
@@ -100,7 +101,7 @@ func (c crash) loopSince(created time.Time) time.Time {
 	} else if restarts < minSeries {
 		return time.Time{}
 	}
-	return latest(since, created)
+	return kube.Later(since, created)
 }
 
 // delay returns the last delay before a restart. If a waiting container does not show it, it returns the longest one.
@@ -138,7 +139,7 @@ func (e *evaluation) addCrash(p *Problem, pod *corev1.Pod) {
 		return
 	}
 	since := c.loopSince(pod.CreationTimestamp.Time)
-	p.Container, p.Since = c.Name, earliest(p.Since, since)
+	p.Container, p.Since = c.Name, kube.Earlier(p.Since, since)
 	again := c.State.Terminated != nil && c.RestartCount > 0 && c.run < stableRun
 	if (again || !since.IsZero()) && p.Cause != CrashLoop && p.Cause != BadConfig {
 		p.Cause, p.Text = CrashLoop, c.text()

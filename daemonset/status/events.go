@@ -13,6 +13,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
+	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
 const (
@@ -32,9 +33,9 @@ type event struct {
 func newEvent(obj *corev1.Event) event {
 	v := event{Event: obj, count: max(1, int(obj.Count))}
 	v.first = cmp.Or(obj.FirstTimestamp.UTC(), obj.EventTime.UTC(), obj.LastTimestamp.UTC(), obj.CreationTimestamp.UTC())
-	v.last = latest(v.first, obj.LastTimestamp.Time)
+	v.last = kube.Later(v.first, obj.LastTimestamp.Time)
 	if s := obj.Series; s != nil {
-		v.last, v.count = latest(v.last, s.LastObservedTime.Time), max(v.count, int(s.Count))
+		v.last, v.count = kube.Later(v.last, s.LastObservedTime.Time), max(v.count, int(s.Count))
 	}
 	return v
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
+	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/placement"
 	"github.com/daemonplan/daemonplan/rollout"
 )
@@ -60,7 +61,7 @@ func (e *evaluation) addEnd(p *Problem, pod *corev1.Pod) {
 	if p.Since.After(e.snapshot.Now) { // the grace period has not ended
 		return
 	}
-	if !hasEnded(pod) {
+	if !kube.Finished(pod) {
 		e.cite(p, pod, time.Time{}, "FailedKillPod", "FailedPreStopHook", "ExceededGracePeriod")
 	}
 	if len(pod.Finalizers) > 0 {
@@ -121,7 +122,7 @@ func (e *evaluation) addStart(p *Problem, pod *corev1.Pod) {
 	name, started := unreadyContainer(pod)
 	p.Container = cmp.Or(initName, name, p.Container)
 	if name != "" || len(pod.Status.ContainerStatuses) == 0 {
-		e.cite(p, pod, latest(started, p.Since.Add(-maxRestartDelay)), "Unhealthy")
+		e.cite(p, pod, kube.Later(started, p.Since.Add(-maxRestartDelay)), "Unhealthy")
 		e.addFlapping(p, pod)
 	}
 	if initName != "" && !e.isRecent(p.Since) {

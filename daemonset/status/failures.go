@@ -11,6 +11,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
+	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
 // minSeries is the number of failed pods or restarts from which they count as one lasting fault.
@@ -20,7 +21,7 @@ const minSeries = 3
 // replacement does not renew the deadline. The pod is nil between two replacements.
 func (e *evaluation) addFailures(p *Problem, pod *corev1.Pod) bool {
 	node := e.Nodes[p.Node]
-	if node == nil || downText(node) != "" || pod != nil && !hasEnded(pod) && !awaitsKubelet(pod) {
+	if node == nil || downText(node) != "" || pod != nil && !kube.Finished(pod) && !awaitsKubelet(pod) {
 		return false
 	}
 	series, ok := e.pressure(node, pod)
@@ -35,12 +36,8 @@ func (e *evaluation) addFailures(p *Problem, pod *corev1.Pod) bool {
 	} else {
 		p.Cause, p.Text = Failing, series.Text
 	}
-	p.Reason, p.Since = cmp.Or(series.Reason, p.Reason), earliest(p.Since, series.Since)
+	p.Reason, p.Since = cmp.Or(series.Reason, p.Reason), kube.Earlier(p.Since, series.Since)
 	return true
-}
-
-func hasEnded(pod *corev1.Pod) bool {
-	return pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded
 }
 
 // awaitsKubelet reports whether the kubelet has yet to admit a pod, and the scheduler has not refused it.
@@ -56,7 +53,7 @@ func (e *evaluation) pressure(node *corev1.Node, pod *corev1.Pod) (Problem, bool
 	if pod != nil {
 		class = cmp.Or(class, pod.Spec.PriorityClassName)
 	}
-	if class == "system-node-critical" || class == "system-cluster-critical" {
+	if kube.SystemPriority(class) > 0 {
 		return Problem{}, false
 	}
 	for _, c := range node.Status.Conditions {
@@ -64,7 +61,7 @@ func (e *evaluation) pressure(node *corev1.Node, pod *corev1.Pod) (Problem, bool
 			p := Problem{Reason: string(c.Type), Since: c.LastTransitionTime.Time}
 			p.Text = "the kubelet rejects new pods, because the node has had " + p.Reason + " since " + plain.Time(p.Since)
 			if !p.Since.IsZero() {
-				p.Since = latest(p.Since, e.ds.CreationTimestamp.Time)
+				p.Since = kube.Later(p.Since, e.ds.CreationTimestamp.Time)
 			}
 			return p, true
 		}
@@ -74,14 +71,14 @@ func (e *evaluation) pressure(node *corev1.Node, pod *corev1.Pod) (Problem, bool
 
 // failureSeries finds a series of failed pods in the events. Those of the kubelet also say why the pods failed.
 func (e *evaluation) failureSeries(node *corev1.Node, pod *corev1.Pod) (Problem, bool) {
-	list, start := e.events.failures[node.Name], latest(e.writes.templateSince, node.CreationTimestamp.Time)
+	list, start := e.events.failures[node.Name], kube.Later(e.writes.templateSince, node.CreationTimestamp.Time)
 	last, ok := newest(list, func(v event) bool { return !v.last.Before(start) })
 	const longestGap = backoff.DefaultMax + 5*time.Minute // clients delay frequent events
-	if !ok || (pod == nil || !hasEnded(pod)) && last.last.Before(latest(lastRecovery(node), e.snapshot.Now.Add(-longestGap))) {
+	if !ok || (pod == nil || !kube.Finished(pod)) && last.last.Before(kube.Later(lastRecovery(node), e.snapshot.Now.Add(-longestGap))) {
 		return Problem{}, false
 	}
 	count, since := e.countFailures(list, start)
-	p := Problem{Since: latest(since, start)}
+	p := Problem{Since: kube.Later(since, start)}
 	if v, found := newest(list, func(v event) bool { return endsPod(v.Reason) && !v.last.Before(start) }); found {
 		last, p.Reason = v, v.Reason
 	}
@@ -103,7 +100,7 @@ func (e *evaluation) countFailures(list []event, start time.Time) (count int, si
 		default:
 			count += v.count
 		}
-		since = earliest(since, v.first)
+		since = kube.Earlier(since, v.first)
 	}
 	return max(count, len(pods)), since
 }
@@ -116,5 +113,5 @@ func (e *evaluation) inBackoff(node string, pod *corev1.Pod) bool {
 	}
 	obj, created := e.Nodes[node], pod.CreationTimestamp.Time
 	return strings.HasPrefix(pod.Status.Message, "Pod was rejected") && e.ds.Status.NumberUnavailable > 0 &&
-		obj != nil && !created.Before(latest(lastRecovery(obj), e.writes.templateSince))
+		obj != nil && !created.Before(kube.Later(lastRecovery(obj), e.writes.templateSince))
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
+	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/internal/pulls"
 	"github.com/daemonplan/daemonplan/rollout"
 )
@@ -54,9 +55,9 @@ func (e *evaluation) lastMethodWrites() (pulled, asked time.Time) {
 	pulled, asked = e.writes.lastPod, e.writes.lastPod
 	for i := range e.plan.Nodes {
 		if n := &e.plan.Nodes[i]; n.Method != nil {
-			asked = latest(asked, requestTime(e.livePod(n, false)))
+			asked = kube.Later(asked, requestTime(e.livePod(n, false)))
 			if pull := e.method.pulls[n.Name]; pull != nil {
-				pulled = latest(pulled, pull.CreationTimestamp.Time)
+				pulled = kube.Later(pulled, pull.CreationTimestamp.Time)
 			}
 		}
 	}
@@ -186,7 +187,7 @@ func (e *evaluation) gateProblem(report *daemonset.NodeReport) (Problem, bool) {
 		return p, true
 	}
 	ready := notReadySince(e.livePod(report, true)).Add(time.Duration(e.ds.Spec.MinReadySeconds) * time.Second)
-	p.Since = latest(ready, e.attemptSince())
+	p.Since = kube.Later(ready, e.attemptSince())
 	return p, token == "" && (isAvailable(report) || !report.Placement.Decision.ShouldRun())
 }
 
@@ -195,7 +196,7 @@ func (e *evaluation) attemptSince() time.Time {
 	for _, r := range e.snapshot.Objects.Revisions {
 		if r != nil && r.Namespace == e.ds.Namespace && r.Name == e.plan.Revision.Name {
 			record, _ := rollout.ParseRecord([]byte(r.Annotations[daemonset.RecordAnnotation])) // the plan reports errors
-			return latest(e.writes.templateSince, record.Started)
+			return kube.Later(e.writes.templateSince, record.Started)
 		}
 	}
 	return e.writes.templateSince

@@ -10,6 +10,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
+	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -165,7 +166,7 @@ func (e *evaluation) failingSince(node string, pod *corev1.Pod) time.Time {
 	since := pod.CreationTimestamp.Time
 	for i := range pod.Status.ContainerStatuses {
 		if ended := pod.Status.ContainerStatuses[i].State.Terminated; ended != nil {
-			since = latest(since, ended.FinishedAt.Time)
+			since = kube.Later(since, ended.FinishedAt.Time)
 		}
 	}
 	return since
@@ -226,7 +227,7 @@ func wasReady(pod *corev1.Pod) bool {
 
 // notReadySince returns when the pod was created or stopped being ready.
 func notReadySince(pod *corev1.Pod) time.Time {
-	return latest(pod.CreationTimestamp.Time, inspect.Condition(pod, corev1.PodReady).LastTransitionTime.Time)
+	return kube.Later(pod.CreationTimestamp.Time, inspect.Condition(pod, corev1.PodReady).LastTransitionTime.Time)
 }
 
 // downText returns the Ready condition of a node as text. If the node is ready or has no such condition, the text is empty.
@@ -246,19 +247,4 @@ func downCondition(node *corev1.Node) (c corev1.NodeCondition, down bool) {
 		}
 	}
 	return c, false
-}
-
-// earliest returns the earlier of two times. Zero means unknown.
-func earliest(a, b time.Time) time.Time {
-	if a.IsZero() || !b.IsZero() && b.Before(a) {
-		return b
-	}
-	return a
-}
-
-func latest(a, b time.Time) time.Time {
-	if b.After(a) {
-		return b
-	}
-	return a
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/capacity"
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
+	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/placement/fit"
 )
 
@@ -111,7 +112,7 @@ func portHoldersOf(o daemonset.Objects) map[string][]hostPort {
 		if pod == nil {
 			continue
 		}
-		if ports := hostPorts(pod); len(ports) > 0 && !hasEnded(pod) {
+		if ports := hostPorts(pod); len(ports) > 0 && !kube.Finished(pod) {
 			byNode[pod.Spec.NodeName] = append(byNode[pod.Spec.NodeName], ports...)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
+	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
 // wasStopped reports whether the exit code fits a container that a signal has ended. Many programs then exit with 0.
@@ -51,7 +52,7 @@ func (e *evaluation) addProbe(p *Problem, pod *corev1.Pod, c crash) {
 		}
 		failed := e.probeFailure(pod, c.Name, kind, since)
 		killed, _ := e.podEvent(pod, since, "Killing Container "+c.Name+" failed "+kind+" probe")
-		if v := cmp.Or(failed, killed); v.Event != nil && c.probeEndedIt(max(killed.count, failed.count/failures), latest(failed.last, killed.last)) {
+		if v := cmp.Or(failed, killed); v.Event != nil && c.probeEndedIt(max(killed.count, failed.count/failures), kube.Later(failed.last, killed.last)) {
 			p.note("Unhealthy", v.text())
 			p.Next = ""
 			return

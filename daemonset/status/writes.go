@@ -10,6 +10,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
+	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -29,8 +30,8 @@ func (e *evaluation) readWrites() {
 	for _, c := range e.plan.Creates {
 		w.creates[c.Node] = true
 	}
-	w.templateSince = latest(e.ds.CreationTimestamp.Time, e.revisionTime())
-	w.templateSince = latest(w.templateSince, e.rollbackTime(w.templateSince))
+	w.templateSince = kube.Later(e.ds.CreationTimestamp.Time, e.revisionTime())
+	w.templateSince = kube.Later(w.templateSince, e.rollbackTime(w.templateSince))
 	created, minReady := w.templateSince, time.Duration(e.ds.Spec.MinReadySeconds)*time.Second
 	for i := range e.plan.Nodes {
 		for _, r := range e.plan.Nodes[i].Pods {
@@ -41,13 +42,13 @@ func (e *evaluation) readWrites() {
 			if pod == nil || !r.Updated {
 				continue
 			}
-			created = latest(created, pod.CreationTimestamp.Time)
+			created = kube.Later(created, pod.CreationTimestamp.Time)
 			if e.rollingOut && r.Health != rollout.NotReady {
-				w.lastProgress = latest(w.lastProgress, inspect.Condition(pod, corev1.PodReady).LastTransitionTime.Add(minReady))
+				w.lastProgress = kube.Later(w.lastProgress, inspect.Condition(pod, corev1.PodReady).LastTransitionTime.Add(minReady))
 			}
 		}
 	}
-	w.lastPod, w.lastProgress = created, latest(w.lastProgress, created)
+	w.lastPod, w.lastProgress = created, kube.Later(w.lastProgress, created)
 	w.create = e.refusal(CreateRefused, "FailedCreate", "SuccessfulCreate", created)
 	w.remove = e.refusal(DeleteRefused, "FailedDelete", "SuccessfulDelete", created)
 }
@@ -58,7 +59,7 @@ func (e *evaluation) rollbackTime(created time.Time) time.Time {
 	var undone, first time.Time
 	for _, r := range e.snapshot.Objects.Revisions {
 		if r != nil && metav1.IsControlledBy(r, e.ds) && r.CreationTimestamp.After(created) {
-			undone = latest(undone, r.CreationTimestamp.Time)
+			undone = kube.Later(undone, r.CreationTimestamp.Time)
 		}
 	}
 	if undone.IsZero() {
@@ -67,17 +68,17 @@ func (e *evaluation) rollbackTime(created time.Time) time.Time {
 	for i := range e.plan.Nodes {
 		for _, r := range e.plan.Nodes[i].Pods {
 			if pod := e.Pods[r.Ref]; pod != nil && r.Updated && r.Health != rollout.NotReady && pod.CreationTimestamp.After(undone) {
-				first = earliest(first, pod.CreationTimestamp.Time)
+				first = kube.Earlier(first, pod.CreationTimestamp.Time)
 			}
 		}
 	}
-	return latest(undone, first)
+	return kube.Later(undone, first)
 }
 
 // refusal returns what the events with the reason failed say. Those before the last success are superseded.
 func (e *evaluation) refusal(cause Cause, failed, succeeded string, success time.Time) Problem {
 	if v, ok := newest(e.events.ofOwner, func(v event) bool { return v.Reason == succeeded }); ok {
-		success = latest(success, v.last)
+		success = kube.Later(success, v.last)
 	}
 	holds := func(v event) bool { // after an invalid patch, the Driver replaces the pod
 		return v.Reason == failed && !v.last.Before(success) && !strings.HasPrefix(v.Message, "Replacing pod ")
@@ -92,7 +93,7 @@ func (e *evaluation) refusal(cause Cause, failed, succeeded string, success time
 			since = v.first
 		}
 	}
-	p := Problem{Cause: cause, Text: oneLine(last.Message), Since: latest(since, success), Evidence: last.source()}
+	p := Problem{Cause: cause, Text: oneLine(last.Message), Since: kube.Later(since, success), Evidence: last.source()}
 	p.Reason, p.Next = refuser(last.Message)
 	return p
 }
@@ -115,7 +116,7 @@ func (e *evaluation) writeProblem(report *daemonset.NodeReport) (Problem, bool) 
 		}
 		return e.overdueCreate(report, node)
 	}
-	p.Node, p.Since = report.Name, latest(p.Since, node.CreationTimestamp.Time)
+	p.Node, p.Since = report.Name, kube.Later(p.Since, node.CreationTimestamp.Time)
 	return p, p.Cause != ""
 }
 
@@ -133,7 +134,7 @@ func (e *evaluation) overdueCreate(report *daemonset.NodeReport, node *corev1.No
 	}
 	known = known && stored.ObservedGeneration >= e.ds.Generation && int(stored.DesiredNumberScheduled) == e.report.Counts.Desired &&
 		int(stored.UpdatedNumberScheduled) == e.report.Counts.Updated
-	since := latest(e.writes.lastProgress, lastRecovery(node))
+	since := kube.Later(e.writes.lastProgress, lastRecovery(node))
 	p := Problem{Node: report.Name, Cause: NotCreated, Since: since, Text: "the create is overdue, and no recent event in the input says why"}
 	return p, known && !e.writes.templateSince.IsZero() && !e.isRecent(since)
 }
@@ -143,7 +144,7 @@ func lastRecovery(node *corev1.Node) time.Time {
 	last := node.CreationTimestamp.Time
 	for _, c := range node.Status.Conditions {
 		if (c.Type == corev1.NodeReady) == (c.Status == corev1.ConditionTrue) {
-			last = latest(last, c.LastTransitionTime.Time)
+			last = kube.Later(last, c.LastTransitionTime.Time)
 		}
 	}
 	return last

@@ -7,6 +7,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
 // SetReady sets the taints that belong to a status of the Ready condition. It also sets the condition, if the node has one.
@@ -29,17 +31,7 @@ func SetReady(node *corev1.Node, status corev1.ConditionStatus, now metav1.Time)
 	case corev1.ConditionUnknown:
 		addTaint(corev1.TaintNodeUnreachable, corev1.TaintEffectNoSchedule, corev1.TaintEffectNoExecute)
 	}
-	if ready := ReadyCondition(node); ready != nil && ready.Status != status {
+	if ready := kube.ReadyCondition(node); ready != nil && ready.Status != status {
 		ready.Status, ready.LastTransitionTime = status, now
 	}
-}
-
-// ReadyCondition returns a pointer to the Ready condition in the node, or nil.
-func ReadyCondition(node *corev1.Node) *corev1.NodeCondition {
-	for i := range node.Status.Conditions {
-		if node.Status.Conditions[i].Type == corev1.NodeReady {
-			return &node.Status.Conditions[i]
-		}
-	}
-	return nil
 }

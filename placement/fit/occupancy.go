@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/placement"
 )
 
@@ -57,7 +58,7 @@ func (o *Occupancy) Add(pod *corev1.Pod) {
 	if found {
 		o.pods = slices.Delete(o.pods, at, at+1)
 	}
-	if pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed {
+	if kube.Finished(pod) {
 		return
 	}
 	o.pods = slices.Insert(o.pods, at, &podUsage{

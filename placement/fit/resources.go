@@ -6,6 +6,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/placement"
 	"github.com/daemonplan/daemonplan/placement/internal/text"
 )
@@ -14,9 +15,7 @@ const requestsField = "spec.containers.resources.requests"
 
 // isCritical also uses the name of the priority class, because only admission sets the priority.
 func isCritical(spec *corev1.PodSpec) bool {
-	const systemCriticalPriority = 2_000_000_000
-	return spec.PriorityClassName == "system-node-critical" || spec.PriorityClassName == "system-cluster-critical" ||
-		spec.Priority != nil && *spec.Priority >= systemCriticalPriority
+	return kube.SystemPriority(spec.PriorityClassName) > 0 || spec.Priority != nil && *spec.Priority >= kube.CriticalPriority
 }
 
 // allocatable returns the allocatable resources of a node. Like the API server, it uses the capacity

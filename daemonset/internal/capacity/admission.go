@@ -14,11 +14,11 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
+	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/placement/fit"
 )
 
 const (
-	criticalPriority = 2_000_000_000
 	// limitRanger is an annotation such as "LimitRanger plugin set: cpu, memory request for container a; cpu limit for container a".
 	limitRanger = "kubernetes.io/limit-ranger"
 )
@@ -102,10 +102,8 @@ func (a *admission) priority(spec *corev1.PodSpec) (value int32, known bool) {
 	switch class := spec.PriorityClassName; {
 	case spec.Priority != nil:
 		return *spec.Priority, true
-	case class == "system-node-critical":
-		return criticalPriority + 1000, true
-	case class == "system-cluster-critical":
-		return criticalPriority, true
+	case kube.SystemPriority(class) > 0:
+		return kube.SystemPriority(class), true
 	case a.priorities[class] != nil:
 		return *a.priorities[class].Spec.Priority, true
 	default:

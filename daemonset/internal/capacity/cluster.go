@@ -14,6 +14,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
+	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
 // Cluster contains the pods of other owners, and what admission has added to pods.
@@ -46,7 +47,7 @@ func New(s daemonset.Snapshot, isOwn func(*corev1.Pod) bool) *Cluster {
 		switch node := cmp.Or(pod.Spec.NodeName, pod.Status.NominatedNodeName); {
 		case isOwn(pod):
 			c.admission.own = newer(c.admission.own, pod)
-		case pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded:
+		case kube.Finished(pod):
 		case node == "":
 			c.hasPending = true
 		default:

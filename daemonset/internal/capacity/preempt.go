@@ -7,6 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/placement"
 	"github.com/daemonplan/daemonplan/placement/fit"
 )
@@ -48,7 +49,7 @@ func (p *Pod) preempt(node *corev1.Node, used *fit.Occupancy, pods []*corev1.Pod
 
 func (p *Pod) canPreempt(priority int32, lacks []placement.Finding) bool {
 	if p.spec.NodeName != "" { // the kubelet frees only resources, and only for critical pods
-		return priority >= criticalPriority &&
+		return priority >= kube.CriticalPriority &&
 			!slices.ContainsFunc(lacks, func(f placement.Finding) bool { return f.Code != placement.InsufficientResources })
 	}
 	return p.spec.PreemptionPolicy == nil || *p.spec.PreemptionPolicy != corev1.PreemptNever
