@@ -28,21 +28,16 @@ func PullStateOf(pod *corev1.Pod) PullState {
 		return PullMissing
 	}
 	statuses := pod.Status.ContainerStatuses
-	lacking := slices.DeleteFunc(slices.Clone(statuses), hasImage)
+	lacking := slices.DeleteFunc(slices.Clone(statuses), func(c corev1.ContainerStatus) bool { return kube.HasImage(&c) })
 	switch {
 	case len(statuses) >= max(len(pod.Spec.Containers), 1) && len(lacking) == 0:
 		return PullDone
 	case kube.Finished(pod):
 		return PullRejected
-	case slices.ContainsFunc(lacking, func(c corev1.ContainerStatus) bool { return isError(c.State.Waiting) }):
+	case slices.ContainsFunc(lacking, func(c corev1.ContainerStatus) bool { return kube.WaitOf(&c).IsError() }):
 		return PullFailing
 	}
 	return PullRunning
-}
-
-// hasImage reports whether the kubelet got as far as the runtime. CRI-O refuses an unknown command before there is an image ID.
-func hasImage(c corev1.ContainerStatus) bool {
-	return c.ImageID != "" || c.State.Waiting != nil && c.State.Waiting.Reason == "CreateContainerError"
 }
 
 // PullWait describes a node whose pull pod is missing, rejected or delayed. The record must remember this, because a missing pod

@@ -64,8 +64,8 @@ func (c crash) slowPeriod(created time.Time) time.Duration {
 
 // recovered reports whether the container has run long enough, or waits for something else than a restart.
 func (c crash) recovered(now time.Time) bool {
-	if w := c.State.Waiting; w != nil {
-		return causeOf(w.Reason) == "" && w.Reason != "RestartingAllContainers" || causeOf(w.Reason) == ImagePull
+	if wait := kube.WaitOf(c.ContainerStatus); c.State.Waiting != nil {
+		return wait == kube.Starting || wait == kube.CannotPull
 	}
 	started := c.end.FinishedAt.Time
 	if c.State.Running != nil {
@@ -123,8 +123,12 @@ func (c crash) delay() time.Duration {
 }
 
 func (c crash) text() string {
-	return plain.Join(": ", fmt.Sprintf("container %s ended with exit code %d at %s, and has %s",
-		c.Name, c.end.ExitCode, plain.Time(c.end.FinishedAt.Time), plain.Count(int(c.RestartCount), "restart")), c.end.Reason, oneLine(c.end.Message))
+	at := ""
+	if !c.end.FinishedAt.IsZero() { // a restart of all containers has no time
+		at = " at " + plain.Time(c.end.FinishedAt.Time)
+	}
+	return plain.Join(": ", fmt.Sprintf("container %s ended with exit code %d%s, and has %s",
+		c.Name, c.end.ExitCode, at, plain.Count(int(c.RestartCount), "restart")), c.end.Reason, oneLine(c.end.Message))
 }
 
 // addCrash adds the last end of a container. A crash loop becomes the cause, even if the container runs at this time.
@@ -140,7 +144,8 @@ func (e *evaluation) addCrash(p *Problem, pod *corev1.Pod) {
 	}
 	since := c.loopSince(pod.CreationTimestamp.Time)
 	p.Container, p.Since = c.Name, kube.Earlier(p.Since, since)
-	again := c.State.Terminated != nil && c.RestartCount > 0 && c.run < stableRun
+	again := c.State.Terminated != nil && c.RestartCount > 0 && c.run < stableRun ||
+		kube.WaitOf(c.ContainerStatus) == kube.Restarting && c.RestartCount > 1 // the count includes this restart
 	if (again || !since.IsZero()) && p.Cause != CrashLoop && p.Cause != BadConfig {
 		p.Cause, p.Text = CrashLoop, c.text()
 	} else {

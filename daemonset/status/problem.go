@@ -205,17 +205,9 @@ func containerCause(pod *corev1.Pod) (Cause, string) {
 	return causeOf(reason), text
 }
 
-// causeOf returns the cause for a reason of the kubelet in Kubernetes v1.37.2. It is empty if the reason is no error.
+// causeOf returns the cause for a reason of the kubelet. It is empty if the reason is no error.
 func causeOf(waitingReason string) Cause {
-	switch waitingReason {
-	case "ErrImagePull", "ImagePullBackOff", "InvalidImageName", "ErrImageNeverPull", "ImageInspectError", "RegistryUnavailable", "SignatureValidationFailed":
-		return ImagePull
-	case "CrashLoopBackOff":
-		return CrashLoop
-	case "CreateContainerConfigError", "CreateContainerError", "RunContainerError", "PreCreateHookError", "PreStartHookError", "PostStartHookError":
-		return BadConfig
-	}
-	return ""
+	return [...]Cause{kube.CrashLoop: CrashLoop, kube.CannotPull: ImagePull, kube.CannotStart: BadConfig}[kube.WaitFor(waitingReason)]
 }
 
 // wasReady reports whether a pod that is not ready was ready before. The kubelet then changed the condition after the start

@@ -22,7 +22,7 @@ func (c crash) wasStopped() bool {
 func (e *evaluation) endedWithNode(c crash, pod *corev1.Pod) bool {
 	ended := c.end.FinishedAt.Time
 	_, delayed := e.podEvent(pod, ended.Add(-stableRun), "BackOff")
-	if delayed || c.State.Waiting != nil && c.State.Waiting.Reason == "CrashLoopBackOff" || c.end.Reason == "OOMKilled" {
+	if wait := kube.WaitOf(c.ContainerStatus); delayed || wait == kube.CrashLoop || wait == kube.Restarting || c.end.Reason == "OOMKilled" {
 		return false
 	}
 	_, changed := e.podEvent(pod, ended, "SandboxChanged")

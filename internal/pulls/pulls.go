@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
 // MaxWaits is the most nodes in rollout.Record.PullWaits.
@@ -25,7 +27,7 @@ type Error struct {
 func ErrorOf(pull *corev1.Pod) (first Error) {
 	for _, c := range pull.Status.ContainerStatuses {
 		w := c.State.Waiting
-		if w == nil || c.ImageID != "" || slices.Contains([]string{"", "ContainerCreating", "PodInitializing", "CreateContainerError"}, w.Reason) {
+		if kube.HasImage(&c) || !kube.WaitOf(&c).IsError() {
 			continue
 		}
 		e := Error{Reason: w.Reason}

@@ -18,10 +18,8 @@ import (
 	"github.com/daemonplan/daemonplan/placement/fit"
 )
 
-const (
-	// limitRanger is an annotation such as "LimitRanger plugin set: cpu, memory request for container a; cpu limit for container a".
-	limitRanger = "kubernetes.io/limit-ranger"
-)
+// limitRanger is an annotation such as "LimitRanger plugin set: cpu, memory request for container a; cpu limit for container a".
+const limitRanger = "kubernetes.io/limit-ranger"
 
 // admission contains the newest pods that show what admission adds.
 type admission struct {
