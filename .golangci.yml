@@ -206,6 +206,10 @@ linters:
       - path: _test\.go$
         linters: [revive]
         text: ^flag-parameter
+      # Users should not call these methods of package rollout, but they exist for package daemonset.
+      - path: ^(daemonset/policy_(next|method)|rollout/(record|released)_test)\.go$
+        linters: [staticcheck]
+        text: Only package daemonset needs it
       # A command has a clock, a context and an output of its own.
       - path: ^examples/
         linters: [forbidigo]

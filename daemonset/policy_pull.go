@@ -12,11 +12,11 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset/internal/method"
 	"github.com/daemonplan/daemonplan/internal/kube"
+	"github.com/daemonplan/daemonplan/internal/pulls"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
 const (
-	pullRetry         = time.Minute      // at this age, a rejected pull pod is deleted, and a running one is delayed
 	pullCreateTimeout = 10 * time.Second // in an undo, a pull pod that is still missing then counts as refused
 	pulledSuffix      = "-p"             // of a token; it remembers the pull, because a drain deletes the pull pod
 )
@@ -26,7 +26,7 @@ func (a *attempt) prePulls() bool {
 }
 
 // undoes is false for the nodes that are left after an update has made its revision stable.
-func (a *attempt) undoes() bool { return a.state.IsWayBack() && !a.state.Record.Promoted }
+func (a *attempt) undoes() bool { return !a.onTrial() && !a.state.Record.Promoted }
 
 // pullName returns the name of the pull pod for an outdated pod.
 func (a *attempt) pullName(outdated *corev1.Pod) string {
@@ -115,7 +115,7 @@ func (a *attempt) hasPulled(outdated *corev1.Pod) bool {
 // keepsPull is false once the pod of a pull is updated or terminating. With CRI-O a pull pod never ends, and could take the place
 // of the new pod. A rejected one stays until the next try.
 func (a *attempt) keepsPull(plan *Plan, pull *corev1.Pod) bool {
-	state, retry := rollout.PullStateOf(pull), pull.CreationTimestamp.Add(pullRetry)
+	state, retry := rollout.PullStateOf(pull), pull.CreationTimestamp.Add(pulls.Retry)
 	switch end := pull.CreationTimestamp.Add(a.deadline()); {
 	case a.pullOn(a.index[pull.Spec.NodeName]) != pull:
 		return false

@@ -14,31 +14,31 @@ import (
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
-// notePulls sets Record.PullWaits and Record.SkipPulls. Almost all pull pods start at once. To save writes, it adds only one
-// planned pull pod in each interval.
-func (a *attempt) notePulls(plan *Plan, r *rollout.Record) {
-	before, interval := r.PullWaits, a.deadline()
-	needed := a.prePulls() && a.outdated > 0
-	if r.PullWaits, r.SkipPulls = nil, needed && a.hasRefusedPull(); !needed || r.SkipPulls {
-		return
-	}
-	r.PullWaits = map[string]rollout.PullWait{}
+// hasPullsLeft reports whether pods are left that can wait for a pull.
+func (a *attempt) hasPullsLeft() bool { return a.prePulls() && a.outdated > 0 }
+
+// nextPullWaits returns the next values of Record.PullWaits and Record.LastAwaited. Almost all pull pods start at once. To save
+// writes, it adds only one planned pull pod in each interval.
+func (a *attempt) nextPullWaits(plan *Plan, lastAwaited time.Time) (map[string]rollout.PullWait, time.Time) {
+	before, interval := a.state.Record.PullWaits, a.deadline()
+	waits := map[string]rollout.PullWait{}
 	for _, name := range listedNodes(before) {
 		if a.stillLacksPull(plan, name) {
-			r.PullWaits[name] = before[name]
+			waits[name] = before[name]
 		}
 	}
 	if a.undoes() {
-		interval = pullRetry
+		interval = pulls.Retry
 	} else {
-		a.notePullPods(before, r.PullWaits)
+		a.notePullPods(before, waits)
 	}
 	for _, pull := range plan.Pulls {
-		if _, listed := r.PullWaits[pull.Node]; !listed && len(r.PullWaits) < pulls.MaxWaits && !a.now.Before(r.LastAwaited.Add(interval)) {
-			r.LastAwaited = planTime(a.now).Truncate(time.Second)
-			r.PullWaits[pull.Node] = rollout.PullWait{Since: r.LastAwaited}
+		if _, listed := waits[pull.Node]; !listed && len(waits) < pulls.MaxWaits && !a.now.Before(lastAwaited.Add(interval)) {
+			lastAwaited = planTime(a.now).Truncate(time.Second)
+			waits[pull.Node] = rollout.PullWait{Since: lastAwaited}
 		}
 	}
+	return waits, lastAwaited
 }
 
 // listedNodes allocates nothing for the usual empty list.
@@ -61,7 +61,7 @@ func (a *attempt) stillLacksPull(plan *Plan, name string) bool {
 		return rollout.PullStateOf(pull) == rollout.PullRejected || len(pull.Status.ContainerStatuses) == 0
 	}
 	reason, _ := a.totals.update.Wait(&n.outcome.update)
-	canBeChosenAgain := a.now.Before(a.state.Record.PullWaits[name].Since.Add(2 * pullRetry))
+	canBeChosenAgain := a.now.Before(a.state.Record.PullWaits[name].Since.Add(2 * pulls.Retry))
 	return canBeChosenAgain || slices.Contains([]rollout.Reason{"", rollout.BudgetExhausted, rollout.TooManyUnavailable, rollout.GroupLimitReached}, reason)
 }
 
@@ -88,7 +88,7 @@ func (a *attempt) nextWait(pull *corev1.Pod, w rollout.PullWait) (rollout.PullWa
 	case state == rollout.PullDone || !a.notesDelays() || len(pull.Status.ContainerStatuses) == 0:
 		return w, false
 	case state == rollout.PullRunning:
-		return rollout.PullWait{Since: w.Since, Delayed: true}, !a.now.Before(pull.CreationTimestamp.Add(pullRetry))
+		return rollout.PullWait{Since: w.Since, Delayed: true}, !a.now.Before(pull.CreationTimestamp.Add(pulls.Retry))
 	case !err.IsAboutImage(), w.Delayed && err.Reason == "ImagePullBackOff" && err.Cause == "":
 		return rollout.PullWait{Since: w.Since, Delayed: true}, true
 	case w.Delayed:

@@ -2,7 +2,6 @@ package daemonset
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,57 +17,26 @@ import (
 
 // This file gives up a release: by an order of the user, or by a rollback.
 
-const (
-	maxRejected  = 10   // of rollout.Record.Rejected
-	maxOrderStep = 1e15 // allows a time as the number of an order, and leaves room for the next numbers
-)
+// order is the value of rollout.OrderAnnotation. The zero value is no order.
+type order struct {
+	number  int64
+	rejects bool // otherwise it is a retry
+	hash    string
+}
 
-// obey applies the value of rollout.OrderAnnotation to the newest record, unless that record has it already.
-func (r *records) obey(order string) error {
-	words := strings.Fields(order)
+// parseOrder also refuses a number that is far above that of the last order.
+func parseOrder(text string, last int64) (order, error) {
+	const maxStep = 1e15 // allows a time as the number of an order, and leaves room for the next numbers
+	words := strings.Fields(text)
 	if len(words) == 0 {
-		return nil
+		return order{}, nil
 	}
 	number, err := strconv.ParseInt(words[0], 10, 64)
-	if err != nil || number < 1 || number-maxOrderStep > r.newest.Orders ||
+	if err != nil || number < 1 || number-maxStep > last ||
 		len(words) != 3 || words[1] != "reject" && words[1] != "retry" || len(validation.IsValidLabelValue(words[2])) > 0 {
-		return fmt.Errorf(`%s is %.100q; want "NUMBER reject HASH" or "NUMBER retry HASH"`, rollout.OrderAnnotation, order)
+		return order{}, fmt.Errorf(`%s is %.100q; want "NUMBER reject HASH" or "NUMBER retry HASH"`, rollout.OrderAnnotation, text)
 	}
-	if number <= r.newest.Orders {
-		return nil
-	}
-	if r.newest.Orders = number; words[1] == "reject" {
-		reject(&r.newest, words[2])
-	} else {
-		r.retry(words[2])
-	}
-	return nil
-}
-
-// reject adds a revision to the rejected ones. If it has just become stable, the revision before it is stable again.
-func reject(r *rollout.Record, hash string) {
-	if r.Stable == hash {
-		r.Stable, r.Previous = r.Previous, ""
-	}
-	if r.Previous == hash {
-		r.Previous = ""
-	}
-	all := append(withoutHash(r.Rejected, hash), hash)
-	r.Rejected = all[max(0, len(all)-maxRejected):]
-}
-
-// retry ends a rejection. An attempt that continues also forgets its failed nodes, because no pod can clear a removed one.
-func (r *records) retry(hash string) {
-	record := &r.newest
-	if hash == r.hash && slices.Contains(record.Rejected, hash) {
-		record.Retried = record.Retried || len(record.Failed) > 0
-		record.Failed, record.Failures, record.Undone, record.UndoneOn = nil, nil, "", nil
-	}
-	record.Rejected = withoutHash(record.Rejected, hash)
-}
-
-func withoutHash(hashes []string, hash string) []string {
-	return slices.DeleteFunc(slices.Clone(hashes), func(h string) bool { return h == hash })
+	return order{number, words[1] == "reject", words[2]}, nil
 }
 
 // rejectedHash returns the hash of the current revision, or of an equal one, that is rejected; empty if none is.
@@ -126,22 +94,11 @@ func (a *attempt) isStillStable(s *stable) bool {
 	return !slices.ContainsFunc(a.history.old, isLater) && (a.records.err == nil || a.records.unreadable == s.revision)
 }
 
-// rememberUndone gives the first record of a way back the release that it undoes, if that release failed or was rejected.
-func (a *attempt) rememberUndone(r *rollout.Record) {
-	last, hash := &a.records.newest, a.records.hash
-	r.Undone, r.UndoneOn = last.Undone, last.UndoneOn
-	if hash != r.Undone && !slices.Contains(a.hashes, hash) && (len(last.Failed) > 0 || slices.Contains(last.Rejected, hash)) {
-		r.Undone, r.UndoneOn = hash, failedNodes(last)
-	}
-}
-
-func failedNodes(r *rollout.Record) []string { return slices.Sorted(maps.Keys(r.Failures)) }
-
 // wantsRollback reports whether the policy requests a rollback, and this program can make it. Without keepSpec, a rollback writes
 // the template. That of a custom resource is unknown, and a program that steers should not need this permission.
 func (a *attempt) wantsRollback() bool {
 	switch {
-	case a.totals.update.Pace().Rollback == "" || a.stable.revision == nil || a.state.IsWayBack():
+	case a.totals.update.Pace().Rollback == "" || a.stable.revision == nil || !a.onTrial():
 		return false
 	case a.state.Rules.KeepSpec: // after a retry, the pods that failed before must not reject the revision again
 		return a.canRecord() && !a.state.Record.Retried
@@ -149,19 +106,15 @@ func (a *attempt) wantsRollback() bool {
 	return a.options.Owner.Empty() && !a.options.Steer
 }
 
-// planRollback gives up the current revision if the stable one still works on a node, and reports whether it does. With keepSpec
-// it only changes the next record, so that pods return after the rejection is stored.
-func (a *attempt) planRollback(plan *Plan, next *rollout.Record) bool {
-	if !a.wantsRollback() || !a.hasPod(func(p *pod) bool {
+// rollsBack reports whether the plan gives up the current revision. The stable one must still work on a node.
+func (a *attempt) rollsBack() bool {
+	return a.wantsRollback() && a.hasPod(func(p *pod) bool {
 		return p.health == rollout.Available && slices.Contains(a.stable.hashes, hashOf(p.obj.Labels))
-	}) {
-		return false
-	}
-	if a.state.Rules.KeepSpec {
-		reject(next, a.revision.Hash)
-		next.Undone, next.UndoneOn = a.revision.Hash, failedNodes(next)
-		return true
-	}
+	})
+}
+
+// planRollback writes the stable template to the DaemonSet.
+func (a *attempt) planRollback(plan *Plan) {
 	target := a.stable.revision.obj
 	note := fmt.Sprintf("The update to revision %s failed (%s). The template of revision %s is current again.",
 		a.revision.Name, a.totals.update.Pace().Rollback, target.Name)
@@ -169,5 +122,4 @@ func (a *attempt) planRollback(plan *Plan, next *rollout.Record) bool {
 		note += " " + advice.TemplateTaken(tool)
 	}
 	plan.Rollback = &Rollback{Revision: target.DeepCopy(), Event: Event{Type: corev1.EventTypeWarning, Reason: EventRolledBack, Note: note}}
-	return true
 }

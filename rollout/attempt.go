@@ -1,8 +1,6 @@
 package rollout
 
-import (
-	"slices"
-)
+import "slices"
 
 // Attempt describes the update to the current revision. A template that returns begins a new attempt.
 type Attempt struct {
@@ -17,10 +15,14 @@ type Attempt struct {
 }
 
 // IsWayBack reports whether the current revision is the stable one, or the stable one before it. Such an update needs no stage,
-// approval or partition. The result is false for nil.
+// approval or partition. This is true in an undo, and also at the end of a normal update. The result is false for nil.
 func (a *Attempt) IsWayBack() bool {
 	return a != nil && (a.isStable() || slices.Contains(a.Hashes, a.Record.Previous))
 }
+
+// onTrial reports whether the current revision has yet to show that it works. Otherwise the revision is trusted, and the rules
+// do not ask whether an undo or a successful update has led there. Only needsPulls tells these two apart.
+func (a *Attempt) onTrial() bool { return !a.IsWayBack() }
 
 func (a *Attempt) isStable() bool { return slices.Contains(a.Hashes, a.Record.Stable) }
 
@@ -30,7 +32,7 @@ func (a *Attempt) isRejected() bool {
 
 // IsApproved reports whether the attempt has this approval. Nil means that it needs none.
 func (a *Attempt) IsApproved(approval *Approval) bool {
-	return approval == nil || a.IsWayBack() || a.listsAny(approval, a.Names) || a.listsAny(approval, a.Hashes) && !a.Record.StaleApproval
+	return approval == nil || !a.onTrial() || a.listsAny(approval, a.Names) || a.listsAny(approval, a.Hashes) && !a.Record.StaleApproval
 }
 
 func (a *Attempt) listsAny(approval *Approval, names []string) bool {
@@ -39,21 +41,9 @@ func (a *Attempt) listsAny(approval *Approval, names []string) bool {
 	})
 }
 
-// Resume sets the record, and adapts it to the rules. If the stages have changed or the approval is missing, no stage has passed.
-func (a *Attempt) Resume(r Record) {
-	if approval := a.Rules.Approval; approval != nil && !a.listsAny(approval, a.Hashes) {
-		r.StaleApproval = false
-	}
-	r.KeepStable = a.Rules.KeepStable
-	a.Record = r
-	if stages := a.Rules.stagesDigest(); stages != r.Stages || !a.IsApproved(a.Rules.Approval) {
-		a.Record.Stages, a.Record.Passed = stages, 0
-	}
-}
-
 // openStage returns the first stage that has not passed. Nil means that it is the turn of every node.
 func (a *Attempt) openStage() *Stage {
-	if a == nil || a.Record.Passed >= len(a.Rules.Stages) || a.IsWayBack() {
+	if a == nil || a.Record.Passed >= len(a.Rules.Stages) || !a.onTrial() {
 		return nil
 	}
 	return a.Rules.Stages[a.Record.Passed]

@@ -76,19 +76,19 @@ type NodeGroup struct {
 	Nodes  []string `json:"nodes"`
 }
 
-// Account returns the state of in.Attempt, which must not be nil. Callers call it after Select, and must not modify its lists.
+// Account returns the state of in.Attempt, which must not be nil. Callers must not modify its lists.
 func (t *Totals) Account(in *Input) Account {
 	a := in.Attempt
 	account := Account{
 		Reason: t.firstWait(), WayBack: a.IsWayBack(), Stages: len(a.Rules.Stages),
-		Members: t.nodes[isMember], Baked: t.nodes[isBaked], Updated: t.nodes[isUpdated], Incomplete: t.nodes[isIncomplete],
-		Outdated: t.progress.Outdated, Failed: len(a.Record.Failed) + t.nodes[failsNewly], Reserved: t.reserved,
-		Held: t.nodes[isHeld], FailedPulls: t.nodes[isPullFailed], Method: a.Rules.Method,
-		NeedsRestart: t.nodes[canRetry] < len(a.Record.Failed), LeftOut: t.leftOut.sorted(), NeedHelp: t.needHelp.sorted(),
+		Members: t.nodes.members(), Baked: t.nodes.standing[memberBaked], Updated: t.nodes.updated(), Incomplete: t.nodes.incomplete(),
+		Outdated: t.progress.Outdated, Failed: len(a.Record.Failed) + t.nodes.entries[inFailed][joins], Reserved: t.reserved,
+		Held: t.nodes.details[isHeld], FailedPulls: t.nodes.failedPulls(), Method: a.Rules.Method,
+		NeedsRestart: t.nodes.details[canRetry] < len(a.Record.Failed), LeftOut: t.leftOut.sorted(), NeedHelp: t.needHelp.sorted(),
 		LeftOutBy: t.leftOut.grouped(), NeedHelpBy: t.needHelp.grouped(), RemovedBy: t.removedFailures(a),
 		Tolerated: len(a.Record.Tolerated), TooManyPools: len(t.pools) > maxPools,
 	}
-	if t.nodes[isBaking] > 0 && t.nodes[isBaking] == t.nodes[isUnripe] && t.nodes[isFailing] == 0 {
+	if t.nodes.onlyBakes() {
 		account.BakingUntil = t.bakedAt
 	}
 	if a.openStage() != nil {
@@ -113,20 +113,15 @@ func (t *Totals) removedFailures(a *Attempt) []NodeGroup {
 
 // deadEnd returns the phase of an update that cannot end by itself, although nothing has stopped it. It is usually empty.
 func (t *Totals) deadEnd(in *Input, wait Reason) Phase {
-	sickFillBudget := in.Attempt.Rules.Tolerate == nil && wait == BudgetExhausted && t.nodes[hasSickPod] >= in.budget()
+	sickFillBudget := in.Attempt.Rules.Tolerate == nil && wait == BudgetExhausted && t.nodes.details[hasSickPod] >= in.budget()
 	switch {
-	case t.nodes[isOverdue] > 0:
+	case t.nodes.details[isOverdue] > 0:
 		return ProgressDeadlineExceeded
-	case t.nodes[isExcusedAsSick] > 0 && sickFillBudget && t.selected == 0,
-		t.nodes[isOutdated] == 0 && t.nodes[isIncomplete] <= len(t.needHelp.reasons) && t.areMany(t.excused()):
+	case t.nodes.evidence[stillSick] > 0 && sickFillBudget && t.selected == 0,
+		t.nodes.details[isOutdated] == 0 && t.nodes.incomplete() <= len(t.needHelp.reasons) && t.nodes.manyExcused():
 		return Phase(StillBroken)
 	}
 	return ""
-}
-
-// excused returns on how many nodes the update does not work, without blame for the template.
-func (t *Totals) excused() int {
-	return t.nodes[isExcusedAsSick] + t.nodes[staysTolerated] - t.nodes[toleratedAndDown]
 }
 
 // firstWait returns the reason of the waiting nodes that would update next.
@@ -134,7 +129,7 @@ func (t *Totals) firstWait() Reason {
 	var inTurn, later Reason
 	for _, b := range t.buckets {
 		for limit, reason := range b.waits {
-			if Limit(limit) == LimitTurn || Limit(limit) == LimitEarly {
+			if Limit(limit).isBeforeTurn() {
 				later = cmp.Or(later, reason)
 			} else {
 				inTurn = cmp.Or(inTurn, reason)
@@ -152,11 +147,11 @@ func (t *Totals) phase(a *Attempt, wait Reason) Phase {
 		return Phase(wait)
 	case len(a.Record.Failed) > 0:
 		return Phase(TooManyFailed)
-	case t.nodes[isRefused] > 0:
+	case t.nodes.evidence[failedAnalysis] > 0:
 		return AnalysisFailed
-	case t.nodes[isPullFailed] > 0:
+	case t.nodes.failedPulls() > 0:
 		return Phase(PullFailed)
-	case wait == PartitionReached && t.selected == 0 && t.nodes[isDisrupted] == 0:
+	case wait == PartitionReached && t.selected == 0 && t.nodes.details[isDisrupted] == 0:
 		return Phase(wait)
 	case a.openStage() != nil && t.progress.Outdated > 0:
 		return cmp.Or(t.stagePhase(a), Updating)
@@ -166,16 +161,15 @@ func (t *Totals) phase(a *Attempt, wait Reason) Phase {
 
 // isComplete is false if all nodes are left out, or if the daemon is broken on many. It is also false while a repair waits, so that the user learns why.
 func (t *Totals) isComplete() bool {
-	repairs := slices.ContainsFunc(t.buckets, func(b *bucket) bool { return b.steps[LimitRepair] > 0 })
-	return t.nodes[isIncomplete] == 0 && !repairs && t.selected == 0 && !t.areMany(t.excused()) &&
-		(t.nodes[isUpdated] > 0 || t.nodes[isLeftOut] == 0)
+	return t.nodes.incomplete() == 0 && !t.needStep(LimitRepair) && t.selected == 0 && !t.nodes.manyExcused() &&
+		(t.nodes.updated() > 0 || sum(t.nodes.completion[:], completion.isLeftOut) == 0)
 }
 
 // phaseWithoutStage also covers policies that order the nodes with a Pace.
 func (t *Totals) phaseWithoutStage(a *Attempt, wait Reason) Phase {
 	waitsForFirstNodes := wait == CanaryIncomplete || wait == LowerRanksFirst
 	switch {
-	case waitsForFirstNodes && t.selected == 0 && t.nodes[isDisrupted] == 0 && !a.IsApproved(a.Rules.Approval):
+	case waitsForFirstNodes && t.selected == 0 && t.nodes.details[isDisrupted] == 0 && !a.IsApproved(a.Rules.Approval):
 		return AwaitingApproval
 	case wait == CanaryIncomplete || wait == NoCanaryNodes:
 		return Phase(wait)

@@ -1,220 +1,156 @@
 package rollout
 
-import corev1 "k8s.io/api/core/v1"
+import "time"
 
-// fact is a statement about one node in an attempt. Totals counts the nodes of each fact, so that a plan need not visit them.
-type fact uint8
+// answers is what an attempt concludes about one node. Each question has a type, one function and a file of its own.
+// Totals count the answers, so that a plan need not visit all nodes.
+type answers struct {
+	completion completion // how far the update is on the node; attempt_completion.go
+	evidence   evidence   // what the node shows about the current template; attempt_evidence.go
+	standing   standing   // what the open stage waits for on the node; attempt_stage.go
+	candidacy  candidacy  // whether the open stage has chosen the node, or can choose it; attempt_choice.go
+	entries    entries    // what the record must remember about the node; attempt_entries.go
+	details    details
+
+	// Totals do not count these fields.
+	name           string
+	digest         Digest
+	pool           Digest    // see observed.pool
+	why            Reason    // the node is left out, needs help or fails
+	downSince      time.Time // zero if the node is ready
+	recheck        time.Time // when an answer changes by itself; zero means never
+	heldBeforeTurn bool
+	merits         merits
+}
+
+// applyAttempt changes what a node needs to what the attempt allows there. The result contains the terms of the policy already.
+func (in *Input) applyAttempt(n *Node, u *NodeUpdate, result *policyResult) {
+	s := weighed{observed: in.observe(n, &result.terms)}
+	s.evidence, s.why = s.weigh()
+	s.skipped = s.whySkipped()
+	s.part = s.findPart()
+
+	result.eligible = s.Eligible || s.part == reachedPart
+	s.answer(&result.answers)
+	s.limitSteps(u)
+	result.terms = s.finalTerms()
+	result.progress = s.countProgress(u, result)
+}
+
+// weighed is a node with the blame for its problems decided. The methods of observed cannot depend on that decision.
+type weighed struct {
+	observed
+	evidence evidence
+	why      Reason // of the evidence; empty if the node has no problem
+	skipped  Reason // why Rules.SkipDown or Rules.SkipIneligible leaves out the node; usually empty
+	part     part
+}
+
+// answer asks each question. A question reads only the earlier answers that it gets as arguments.
+func (s *weighed) answer(a *answers) {
+	a.completion, a.evidence, a.candidacy = s.completion(), s.evidence, s.candidacy()
+	a.standing = s.standing(a.completion)
+	a.entries = s.entries(a)
+	a.details = s.details(a)
+
+	a.name, a.digest, a.pool, a.why = s.Name, s.digest, s.pool(), s.reasonToReport(a)
+	a.heldBeforeTurn, a.merits = s.isHeld() && !s.hasTurn(), s.merits()
+	if s.outage != nil {
+		a.downSince = s.outage.LastTransitionTime.Time
+	}
+	a.recheck = s.recheck // last, because each question can set it
+}
+
+// detail is a statement about a node that one or two rules count. Details can be true together, and with several answers.
+type detail uint8
 
 const (
-	// Facts about the whole update.
-	isCounted    fact = iota // the node belongs to the majority that a stable revision needs
-	isUpdated                // the node works, and has an available updated pod and no other
-	isOutdated               // the node works and is eligible, but the update has not replaced its pod
-	isUnchanged              // the node is counted, and has no updated pod
-	isIncomplete             // the update waits for the node
-	isLeftOut                // the update is not complete on the node, and does not wait for it; or see isSickAndWaits
-	isReached                // see nodeState.reached
-	isDisrupted              // the node is reached and not complete, or has a request
-	isBroken                 // see nodeState.broken
-	isFailing                // the node is evidence against the template
-	isProof                  // the node is reached, and is evidence for the template
-	isUnproven               // see nodeState.isUnproven
-	isOverdue                // see nodeState.isOverdue
-	isWithoutPod             // see nodeState.isWithoutPod
-	isRefused                // see nodeState.refused
-	isHeld                   // see nodeState.held
-	isPullFailed             // the node has a pullProblem, and is not excused
-	isBeforeTurn             // the stages do not let the node update
-	needsHelp                // the update waits for the node, which fails, is down or overdue, has a broken updated pod or gets no pod
+	// These details decide whether the revision becomes stable.
+	isCounted   detail = iota // the node belongs to the majority that a stable revision needs
+	isUnchanged               // the node is counted, and has no updated pod
+	isOutdated                // the node works and is eligible, but the update has not replaced its pod
+	isUnproven                // Rules.MaxFailed waits for the result on the node
 
-	// Facts about the record.
-	failsNewly       // the node fails, and is not in Record.Failed
-	isRecovered      // the node is in Record.Failed, and works again
-	canRetry         // the node is in Record.Failed, and its next pod tests the template again
-	isEarly          // the node is in Record.Early, and has no pod yet
-	losesPodNewly    // see nodeState.losesPod
-	isChosen         // the node is in Record.Chosen
-	inBaked          // the node is in Record.Baked
-	losesBake        // the same, and the template can have harmed it since
-	bakedNewly       // the chosen node has baked, and is not in Record.Baked
-	isUnsteady       // the node is in Record.Unsteady, and stays there
-	turnsUnsteady    // the node belongs in Record.Unsteady, and is not there
-	oldTurnsUnsteady // the same for an untouched node, if its pod keeps the update from continuing
+	// These details decide how much of the budget is left.
+	isDisrupted     // the node is reached and not complete, or has a request
+	isHeld          // see RequestLabel
+	hasBrokenOldPod // see observed.oldBroken
+	hasSickPod      // the node is still sick, or it is sick and its outdated pod is unavailable
 
-	// Facts about sick nodes.
-	isSick          // see nodeState.sick
-	isKnownSick     // the same, and the node is in Record.Sick
-	isExcusedAsSick // the node is sick, and the update does not work there
-	hasSickPod      // the same, or the outdated pod of a sick node is unavailable
-	isNewSuspect    // the pod that an undo replaces is broken, and the node is not in Record.Suspects
-	staysSuspect    // the node is in Record.Suspects, and has no result
-	failsAgain      // the node is in Record.Suspects, and its updated pod is broken too
+	// These details decide whether the update can end by itself.
+	isOverdue    // the update waits for the node, and makes no progress there
+	needsHelp    // the update waits for the node, which fails, is down or overdue, has a broken updated pod or gets no pod
+	canRetry     // the node is in Record.Failed, and its next pod tests the template again
+	isTolerable  // Record.Tolerated can take the node
+	failsExcused // the update does not work on the node, without blame for the template
 
-	// Facts about Rules.Tolerate.
-	isTolerable       // see nodeState.isTolerable
-	staysTolerated    // the node is in Record.Tolerated, and stays there
-	toleratedAndDown  // the same, and it is down with its outdated pod, which says nothing about the daemon
-	leavesTolerated   // the node is in Record.Tolerated, and must leave it
-	isUntouched       // the node has only an outdated pod
-	wentDownUntouched // the same, and it became unreachable during the attempt, at no time of Record.Outages
-
-	// Facts about the open stage.
-	isNew           // the node joined after the stage opened, or is missing, as a new node is in a stale cache
+	// These details decide whether the open stage has its members.
 	isDesired       // the node counts for a percentage
 	isNeeded        // a stage with a large enough number waits until the node is a member
-	isSpare         // the node can be chosen, and is not
-	isReachedSpare  // the same, and the node is not new and has or gets an updated pod anyway
-	isSickSpare     // the node is spare and sick
-	isDoubtful      // the stable pod of the ready node is not ready, so the node can turn out to be sick
-	isSickMember    // the node would be a member, but is still sick
-	isUnfit         // the node is chosen, and can no longer be a member
-	isMember        // the node belongs to the stage
-	isUnstarted     // the member is not reached
-	isOldAndStarted // the member is not unstarted, and not new
-	runsNewTemplate // the member has or gets an updated pod
-	isBaked         // the member is updated, Terms.Pending is false, and it needs no verdict
-	isAwaited       // the stage waits for the member
-	isUnripe        // the same, and not only for a verdict
-	isBaking        // the same, but only until Terms.Until
-	needsVerdict    // the member lacks only PassedLabel
+	isSickSpare     // the stage can choose the node, which is sick
+	runsNewTemplate // the node is a member, and has or gets an updated pod
 
-	numFacts
+	numDetails
 )
 
-// facts is a set of facts.
-type facts uint64
+// details says which details are true for a node.
+type details [numDetails]bool
 
-const _ facts = 1 << (numFacts - 1) // does not compile with too many facts
+func (s *weighed) details(a *answers) details {
+	counted, reached, listedAsFailed := s.isCounted(), s.part == reachedPart, a.entries[inFailed].isListed()
+	downUntouched := s.Object != nil && s.isUntouched() && !s.works() // this says nothing about the daemon
+	return details{
+		isCounted:   counted,
+		isUnchanged: counted && s.updated == nil,
+		isOutdated:  s.works() && s.Eligible && (s.outdated != nil && !s.evidence.isExcuse() || s.Missing && !s.hasTurn()),
+		isUnproven:  s.isUnproven(),
 
-func (f facts) has(x fact) bool { return f&(1<<x) != 0 }
+		isDisrupted:     reached && !a.completion.isComplete() && !s.lacksFirstPod() || s.gate == gateRequested,
+		isHeld:          s.isHeld(),
+		hasBrokenOldPod: s.oldBroken,
+		hasSickPod:      s.evidence == stillSick || s.hasSickOldPod(),
 
-func (f *facts) set(x fact, isTrue bool) { *f |= facts(toInt(isTrue)) << x }
+		isOverdue:    s.isOverdue(),
+		needsHelp:    listedAsFailed || s.needsHelp(a.completion),
+		canRetry:     listedAsFailed && s.Object != nil && s.outdated == nil,
+		isTolerable:  s.isTolerable(),
+		failsExcused: s.evidence == stillSick || a.entries[inTolerated] == stays && !downUntouched,
 
-func (s *nodeState) facts() facts {
-	var f facts
-	complete, counted := s.isComplete() && !s.isExcused(), s.isCounted()
-	f.set(isCounted, counted)
-	f.set(isUpdated, complete && s.updated != nil)
-	f.set(isOutdated, s.isOutdated())
-	f.set(isUnchanged, counted && s.updated == nil)
-	f.set(isIncomplete, !complete && s.takesPart() && s.comesOrGoes() == "")
-	f.set(isLeftOut, !complete && s.isLeftOut())
-	f.set(isReached, s.reached)
-	f.set(isDisrupted, s.reached && !complete && !s.lacksFirstPod())
-	f.set(isEarly, inSet(s.attempt.Record.Early, s.digest) && s.updated == nil && s.outdated == nil)
-	f.set(isHeld, s.held)
-	f.set(isDisrupted, s.requested)
-	f.set(isPullFailed, s.blame.why == PullFailed)
-	f.set(losesPodNewly, s.losesPod)
-	f.set(isBeforeTurn, !s.turn)
-	s.addFailureFacts(&f)
-	s.addOverdueFacts(&f)
-	s.addSickFacts(&f)
-	s.addToleranceFacts(&f)
-	if stage := s.attempt.openStage(); stage != nil {
-		s.addStageFacts(&f, stage)
-	}
-	s.addBakeFacts(&f)
-	return f
-}
-
-// isLeftOut reports whether the account must name a node that is not complete as left out.
-func (s *nodeState) isLeftOut() bool {
-	if s.takesPart() {
-		return s.comesOrGoes() != "" || s.isSickAndWaits() && s.blame.why != PullFailed
-	}
-	return s.isCounted() || s.isExcused() && s.Object != nil || s.isSickAndWaits()
-}
-
-func (s *nodeState) isOutdated() bool {
-	return s.works() && s.Eligible && (s.outdated != nil && !s.isExcused() || s.Missing && !s.turn)
-}
-
-// isCounted includes nodes that are down without a pod, unless they are still joining the cluster.
-func (s *nodeState) isCounted() bool {
-	if s.Object == nil || s.Role == OnlyStable {
-		return false
-	}
-	return s.Eligible || len(s.Pods) > 0 || s.outage != nil && !s.Object.CreationTimestamp.After(s.attempt.Record.Opened)
-}
-
-func (s *nodeState) addFailureFacts(f *facts) {
-	r := &s.attempt.Record
-	failed := inSet(r.Failed, s.digest)
-	f.set(isWithoutPod, s.isWithoutPod())
-	f.set(isRefused, s.refused)
-	f.set(isBroken, s.broken)
-	f.set(isFailing, s.fails())
-	f.set(isProof, s.reached && s.blame.side == inFavor)
-	f.set(isUnproven, s.isUnproven())
-	f.set(needsHelp, failed || s.needsHelp(*f))
-	f.set(failsNewly, s.fails() && !failed)
-	f.set(isRecovered, failed && (f.has(isUpdated) || PullStateOf(s.Pull) == PullDone) && !s.fails())
-	f.set(canRetry, failed && s.Object != nil && s.outdated == nil)
-}
-
-func (s *nodeState) needsHelp(f facts) bool {
-	return s.keepsFailingPod() || s.isOverdue() || f.has(isPullFailed) || f.has(isIncomplete) && s.getsNoPod()
-}
-
-// getsNoPod reports whether the node itself prevents a new pod.
-func (s *nodeState) getsNoPod() bool { return s.outage != nil || !s.Eligible || s.hangs() }
-
-// keepsFailingPod is false for a pod that has ended. A controller replaces it again and again, and the account would change each time.
-func (s *nodeState) keepsFailingPod() bool {
-	return (s.fails() || (s.stuck || s.isExcused()) && s.takesPart()) && (s.updated == nil || s.updated.Object.Status.Phase != corev1.PodFailed)
-}
-
-// whyNeedsHelp returns the problem of a node for which the update waits.
-func (s *nodeState) whyNeedsHelp() Reason {
-	switch {
-	case s.isOverdue():
-		return s.overdue
-	case s.blame.why != "":
-		return s.blame.why
-	case s.Object == nil:
-		return NodeRemoved
-	case s.hangs():
-		return StuckTerminating
-	case !s.Eligible && !s.stuck:
-		return Misscheduled
-	}
-	return PodBroken
-}
-
-func (s *nodeState) addStageFacts(f *facts, stage *Stage) {
-	f.set(isNew, s.isNew())
-	if stage.Selector == nil {
-		s.addChoiceFacts(f, stage)
-	}
-	if s.belongsTo(stage) {
-		f.set(isSickMember, s.blame.why == Sick)
-		if s.takesPart() && !s.isExcused() {
-			s.addMemberFacts(f, stage)
-		}
+		isDesired:       s.Eligible || reached,
+		isNeeded:        s.isNeeded(),
+		isSickSpare:     a.candidacy.isSpare() && s.sick,
+		runsNewTemplate: a.standing.isMember() && s.Role != OnlyStable,
 	}
 }
 
-func (s *nodeState) addMemberFacts(f *facts, stage *Stage) {
-	ripe := f.has(isUpdated) && !s.terms.Pending
-	baked := ripe && !s.lacksVerdict()
-	f.set(isMember, true)
-	f.set(isUnstarted, !s.reached && !s.requested)
-	f.set(isOldAndStarted, !f.has(isUnstarted) && !f.has(isNew))
-	f.set(runsNewTemplate, s.Role != OnlyStable)
-	f.set(isBaked, baked)
-	f.set(isAwaited, !baked && s.delays(stage))
-	f.set(needsVerdict, ripe && !baked)
-	f.set(isUnripe, f.has(isAwaited) && !ripe)
-	f.set(isBaking, f.has(isUnripe) && f.has(isUpdated) && !s.terms.Until.IsZero())
+// answers returns the answers of the node. They are zero without an attempt.
+func (u *NodeUpdate) answers() *answers {
+	if u.policy == nil {
+		return &answers{}
+	}
+	return &u.policy.answers
 }
 
-// delays reports whether the stage waits until this member has baked.
-func (s *nodeState) delays(stage *Stage) bool {
-	joinedUpdated := stage.Selector != nil && s.isNew() && s.outdated == nil
-	return !joinedUpdated && !s.isVacated() && !s.yieldsGate()
-}
+// Recheck returns when the update changes by itself, because a pod starts or stops counting as broken. Zero means never.
+func (u *NodeUpdate) Recheck() time.Time { return u.answers().recheck }
 
-func (s *nodeState) isNew() bool {
-	return s.Object == nil || s.Object.CreationTimestamp.After(s.attempt.Record.Opened)
+// HasFailedPull reports whether the pull has had an error about the image for its grace time, or another problem for a deadline.
+// It is false for a tolerated node.
+func (u *NodeUpdate) HasFailedPull() bool { return u.answers().evidence.isAboutPull() }
+
+// IsEarly reports whether a step that the node takes replaces a broken pod before its turn; see Record.Early.
+func (u *NodeUpdate) IsEarly() bool { return u.Limit == LimitEarly || u.answers().heldBeforeTurn }
+
+// IsHeld reports whether the node has a request, or the label of the gate.
+func (u *NodeUpdate) IsHeld() bool { return u.answers().details[isHeld] }
+
+// Analysis returns AnalysisFailed if the updated pod has failed, and AwaitingAnalysis if the open stage needs only its verdict.
+func (u *NodeUpdate) Analysis() Phase {
+	switch a := u.answers(); {
+	case a.evidence == failedAnalysis:
+		return AnalysisFailed
+	case a.standing.lacksVerdict():
+		return AwaitingAnalysis
+	}
+	return ""
 }

@@ -2,6 +2,7 @@ package rollout
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -9,75 +10,89 @@ import (
 	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
-// side says what a node shows about the current template.
-type side uint8
+// evidence says what a node shows about the current template. A release is blamed only for what it can have caused.
+type evidence uint8
 
 const (
-	neither side = iota // the node has no result yet, or the template cannot be the cause of its problem
-	inFavor
-	against
+	// The node shows nothing about the template.
+	noResult         evidence = iota // the update is not complete on the node, and nothing is wrong so far
+	stillSick                        // the daemon was broken on the node before the update, and still is
+	toleratedFailure                 // the update does not work on the node, and Rules.Tolerate allows this
+	nodeOutage                       // the node is down
+	noProgress                       // the node is overdue
+	hinderedPull                     // the node does not get the images, but their errors do not count, or not yet
+
+	// The node is evidence for the template.
+	worksUnreached // the node is complete, but this attempt has not tested it
+	worksReached   // the attempt has reached the node, which is complete now
+
+	// The node is evidence against the template, and counts for Rules.MaxFailed.
+	failedPod      // the updated pod is broken, is not created, or has taken down its node
+	failedPull     // the new images cannot be pulled
+	failedAnalysis // the updated pod has FailedLabel
+
+	numEvidence
 )
 
-// blame is what a node shows about the current template, and why. The reason is empty if the node has no problem.
-type blame struct {
-	side side
-	why  Reason
-}
+func (e evidence) isFor() bool       { return e == worksUnreached || e == worksReached }
+func (e evidence) isAgainst() bool   { return e >= failedPod }
+func (e evidence) isAboutPull() bool { return e == hinderedPull || e == failedPull }
 
-// weigh says whether the node is evidence for the current template, against it, or neither. The first rule that applies decides.
-func (s *nodeState) weigh() blame {
-	problem := s.problem()
+// isExcuse reports whether the update does not work on the node, and the node itself gets the blame.
+func (e evidence) isExcuse() bool { return e == stillSick || e == toleratedFailure }
+
+// weigh answers what the node shows about the current template, and why. The first rule that applies decides.
+func (s *observed) weigh() (evidence, Reason) {
+	failure := s.failure()
 	switch {
-	case s.refused:
-		return blame{against, Reason(AnalysisFailed)}
+	case s.verdict == verdictFailed:
+		return failedAnalysis, Reason(AnalysisFailed)
 	case s.pull == imageErrorCounts:
-		return blame{against, PullFailed}
+		return failedPull, PullFailed
 	case s.isStillSick():
-		return blame{neither, Sick}
-	case s.isTolerated() && s.hasTrouble(problem):
-		return blame{neither, Tolerated}
+		return stillSick, Sick
+	case s.isTolerated() && (cmp.Or(failure, s.overdue) != "" || !s.hasSucceeded()):
+		return toleratedFailure, Tolerated
 	case s.sharesOutage():
-		return blame{neither, NodeDown}
-	case problem != "":
-		return blame{against, problem}
-	case s.overdue != "":
-		return blame{neither, s.overdue}
-	case s.pull != noPullProblem:
-		return blame{neither, PullFailed}
-	case s.isComplete():
-		return blame{inFavor, ""}
-	case s.outage != nil:
-		return blame{neither, NodeDown}
+		return nodeOutage, NodeDown
+	case failure != "":
+		return failedPod, failure
 	}
-	return blame{neither, ""}
+	return s.weighWithoutFailure()
 }
 
-func (s *nodeState) hasTrouble(problem Reason) bool {
-	return cmp.Or(problem, s.overdue) != "" || !s.isComplete()
+func (s *observed) weighWithoutFailure() (evidence, Reason) {
+	switch succeeded := s.hasSucceeded(); {
+	case s.overdue != "":
+		return noProgress, s.overdue
+	case s.pull != noPullProblem:
+		return hinderedPull, PullFailed
+	case succeeded && s.reached:
+		return worksReached, ""
+	case succeeded:
+		return worksUnreached, ""
+	case s.outage != nil:
+		return nodeOutage, NodeDown
+	}
+	return noResult, ""
 }
 
-// fails reports whether the node is evidence against the template.
-func (s *nodeState) fails() bool { return s.blame.side == against }
-
-// isExcused reports whether the update does not work on the node, and the node itself gets the blame.
-func (s *nodeState) isExcused() bool { return s.blame.why == Sick || s.blame.why == Tolerated }
-
-// problem returns what has failed since the update reached the node; empty if nothing has, or if it is too early to say.
-func (s *nodeState) problem() Reason {
+// failure returns what has failed since the update reached the node; empty if nothing has, or if it is too early to say.
+func (s *observed) failure() Reason {
 	switch {
 	case s.isCreateLate():
 		return PodNotCreated
 	case !s.reached:
-	case s.stuck && s.isLost():
+	case s.newBroken && s.isLost():
 		return NodeLost
-	case s.stuck || s.crashes() || s.terms.Failed:
+	case s.newBroken || s.crashes() || s.terms.Failed:
 		return PodBroken
 	}
 	return ""
 }
 
 // isBroken reports whether an outdated or updated pod has had all the time that it gets. The pod can be nil.
-func (s *nodeState) isBroken(p *Pod) bool {
+func (s *observed) isBroken(p *Pod) bool {
 	switch {
 	case p == nil:
 	case p.Health == NotReady && p.Updated:
@@ -91,19 +106,19 @@ func (s *nodeState) isBroken(p *Pod) bool {
 }
 
 // crashes reports whether the updated pod is only ready between two crashes. A boot of the node explains its restarts.
-func (s *nodeState) crashes() bool {
+func (s *observed) crashes() bool {
 	p := s.updated
 	return s.attempt.Rules.MaxFailed != nil && p != nil && !ReadyChanged(p.Object).Before(s.nodeGraceEnd(p)) &&
 		!s.hasCome(recoveredAt(p.Object, s.deadline()))
 }
 
 // startsBy returns from when an updated pod that is not ready is broken, if nothing has happened to its node.
-func (s *nodeState) startsBy(p *Pod) time.Time {
+func (s *observed) startsBy(p *Pod) time.Time {
 	return kube.Later(BrokenAt(p.Object, s.deadline()), startGraceEnd(p.Object, s.deadline()))
 }
 
 // nodeGraceEnd returns until when a shutdown, outage, boot or removal of the node explains the problems of an updated pod.
-func (s *nodeState) nodeGraceEnd(p *Pod) (until time.Time) {
+func (s *observed) nodeGraceEnd(p *Pod) (until time.Time) {
 	ended := p.Object.Status.Phase == corev1.PodFailed
 	if ended && (s.Object == nil || endedByShutdown(p.Object)) { // the event of the pod can come before that of the node
 		until = ReadyChanged(p.Object).Add(s.deadline())
@@ -122,32 +137,49 @@ func (s *nodeState) nodeGraceEnd(p *Pod) (until time.Time) {
 }
 
 // isLost reports whether the node has been down for a deadline.
-func (s *nodeState) isLost() bool {
+func (s *observed) isLost() bool {
 	return s.outage != nil && s.hasCome(s.outage.LastTransitionTime.Add(s.deadline()))
 }
 
 // wentDownEarly reports whether the node went down before its updated pod had run for a deadline.
-func (s *nodeState) wentDownEarly() bool {
+func (s *observed) wentDownEarly() bool {
 	return s.outage != nil && s.updated != nil && s.outage.LastTransitionTime.Time.Before(UpdatedAt(s.updated.Object).Add(s.deadline()))
+}
+
+// outageSpread is the time within which the nodes of one outage go down.
+const outageSpread = time.Minute
+
+// sharesOutage reports whether the node became unreachable together with untouched nodes.
+func (s *observed) sharesOutage() bool {
+	return s.tolerates() && s.unreachable() && slices.ContainsFunc(s.attempt.Record.Outages, func(at time.Time) bool {
+		return s.outage.LastTransitionTime.Sub(at).Abs() <= outageSpread
+	})
+}
+
+// isTolerated is false for an outdated pod alone, which must stay in the budget, unless its pull is blocked.
+func (s *observed) isTolerated() bool {
+	return s.tolerates() && (!s.isUntouched() || s.pull == pullBlocked && !s.isHeld()) && inSet(s.attempt.Record.Tolerated, s.digest)
+}
+
+// isTolerable reports whether Record.Tolerated can take the node. A canary, a verdict and a bad image always count.
+func (s *weighed) isTolerable() bool {
+	isCanary := s.stage != nil && s.stage.Canary && s.attempt.Record.Passed == 0 && s.belongsTo(s.stage)
+	if !s.tolerates() || isCanary || s.verdict == verdictFailed {
+		return false
+	}
+	return !s.isUntouched() && (s.evidence.isAgainst() || s.isOverdue()) || s.hasTolerablePull()
 }
 
 // isUnproven reports whether Rules.MaxFailed waits for the result on this node, before the revision becomes stable. It does not
 // wait for nodes that have joined since the attempt began, because a large cluster always has some.
-func (s *nodeState) isUnproven() bool {
-	a := s.attempt
-	if a.Rules.MaxFailed == nil || a.Record.Stable == "" || a.IsWayBack() || !s.reached || s.Object == nil || s.hasJoined() {
+func (s *weighed) isUnproven() bool {
+	switch a := s.attempt; {
+	case a.Rules.MaxFailed == nil, a.Record.Stable == "", !s.onTrial, s.part != reachedPart, s.Object == nil, s.hasJoined():
 		return false
-	}
-	switch s.blame {
-	case blame{neither, ""}:
+	case s.evidence == noResult:
 		return s.updated != nil || s.Eligible && !s.ShuttingDown
-	case blame{neither, NodeDown}:
+	case s.evidence == nodeOutage:
 		return s.wentDownEarly() && !s.sharesOutage()
 	}
-	return s.blame.why == Flapping
-}
-
-// hasJoined reports whether the node, which must exist, is younger than the attempt.
-func (s *nodeState) hasJoined() bool {
-	return s.Object.CreationTimestamp.After(s.attempt.Record.Started)
+	return s.why == Flapping
 }

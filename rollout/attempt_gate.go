@@ -41,64 +41,63 @@ func (a *Attempt) hasToken(o *metav1.ObjectMeta, label string) bool {
 		o.Labels[label] != "" && strings.HasPrefix(o.Labels[label], a.tokenPrefix())
 }
 
-// lacksPodBehindGate reports whether a prepared node waits for its new pod. Even in a pause, it must not get the stable template.
-func (s *nodeState) lacksPodBehindGate() bool {
-	return s.Missing && s.Role != OnlyStable && s.held && s.turn && s.attempt.hasToken(&s.Object.ObjectMeta, s.attempt.Rules.Method.Gate)
-}
+// gateState says how far the gate is on a node.
+type gateState uint8
 
-// readGate sets held and requested.
-func (s *nodeState) readGate() {
+const (
+	gateIdle      gateState = iota // the node has neither a request nor the label of the gate
+	gateHeld                       // the node has the label, or a request that no longer applies
+	gateRequested                  // the request for the outdated pod applies; that counts as the start of the update
+)
+
+func (s *observed) findGate() gateState {
 	key := s.attempt.Rules.Method.Gate
 	if key == "" || s.Object == nil {
-		return
+		return gateIdle
 	}
-	_, answered := s.Object.Labels[key]
-	s.held = answered || slices.ContainsFunc(s.Pods, func(p Pod) bool { return p.Object.Labels[RequestLabel] != "" })
-	s.requested = s.outdated != nil && s.attempt.IsRequested(s.outdated.Object)
-	s.terms.UsesBudget = s.terms.UsesBudget || s.held
+	switch _, answered := s.Object.Labels[key]; {
+	case s.outdated != nil && s.attempt.IsRequested(s.outdated.Object):
+		return gateRequested
+	case answered || slices.ContainsFunc(s.Pods, func(p Pod) bool { return p.Object.Labels[RequestLabel] != "" }):
+		return gateHeld
+	}
+	return gateIdle
 }
 
-// restrictRequested lets a node finish whatever the stage or pause, once its gate is open. The budget still holds.
-func (s *nodeState) restrictRequested(u *NodeUpdate) {
-	switch {
-	case s.Object.Labels[s.attempt.Rules.Method.Gate] != s.outdated.Object.Labels[RequestLabel]:
-		u.wait(GateClosed)
-	case u.Limit == LimitBudget && !s.terms.Exempt && !s.needsRepair():
-		u.Limit = LimitRequested
-	default:
-		u.Limit = LimitNone
-	}
+// isHeld reports whether the node uses the budget because of the gate; see RequestLabel.
+func (s *observed) isHeld() bool { return s.gate != gateIdle }
+
+// isGateOpen reports whether the gate has answered the request of the node with its token.
+func (s *observed) isGateOpen() bool {
+	return s.Object.Labels[s.attempt.Rules.Method.Gate] == s.outdated.Object.Labels[RequestLabel]
 }
 
-// IsHeld reports whether the node has a request, or the label of the gate.
-func (u *NodeUpdate) IsHeld() bool { return u.has(isHeld) }
+// lacksPodBehindGate reports whether a prepared node waits for its new pod. Even in a pause, it must not get the stable template.
+func (s *observed) lacksPodBehindGate() bool {
+	return s.Missing && s.Role != OnlyStable && s.isHeld() && s.hasTurn() && s.attempt.hasToken(&s.Object.ObjectMeta, s.attempt.Rules.Method.Gate)
+}
+
+// yieldsGate reports whether a sick node gets its request after the working nodes. Its gate would wait for a working pod for ever.
+// A stage that has chosen the node needs it. The record keeps such a choice after the stages have changed.
+func (s *observed) yieldsGate() bool {
+	needed := s.chosen && s.stage.chooses()
+	return s.tolerates() && s.sick && s.works() && s.attempt.Rules.Method.Gate != "" && s.isUntouched() && !s.isHeld() && !needed
+}
 
 // Yields reports whether the request of a prepared node must be withdrawn. The node waits for the budget, and the broken pods that
-// use it could wait for a request for ever. Callers call it after Select.
+// use it could wait for a request for ever.
+//
+// Deprecated: Only package daemonset needs it. Use daemonset.Compute for a policy with a gate.
 func (t *Totals) Yields(u *NodeUpdate) bool { return t.yields && u.Limit == LimitRequested }
 
-// TakeGate reports whether a node can get a request now, and counts it. Even if all pods are broken, the budget limits the held
-// nodes, because a gate can drain them. Callers call it after Take.
+// TakeGate reports whether a node that has taken its step can get a request now, and counts it. Even if all pods are broken, the
+// budget limits the held nodes, because a gate can drain them.
+//
+// Deprecated: Only package daemonset needs it. Use daemonset.Compute for a policy with a gate.
 func (t *Totals) TakeGate(u *NodeUpdate) bool {
 	if u.IsHeld() {
 		return true
 	}
 	t.gates--
 	return t.gates >= 0
-}
-
-// brokenPodsWait reports whether a broken pod can need a request. Those on nodes that are left out never do.
-func (t *Totals) brokenPodsWait() bool {
-	return t.nodes[isBroken] > 0 && slices.ContainsFunc(t.buckets, func(b *bucket) bool {
-		return b.steps[LimitPolicy]+b.steps[limitHeld]+b.steps[LimitRepair]+b.steps[LimitEarly] > 0
-	})
-}
-
-// workingNodesWait reports whether nodes with an available pod can update before a sick one. They cannot behind a stage that has
-// only sick members.
-func (t *Totals) workingNodesWait() bool {
-	onlySickMembers := t.nodes[isMember] > 0 && t.nodes[isAwaited]+t.nodes[isBaked] == 0
-	return slices.ContainsFunc(t.buckets, func(b *bucket) bool {
-		return b.steps[LimitBudget]+b.steps[LimitReserved] > 0 || b.steps[LimitTurn] > 0 && !onlySickMembers
-	})
 }

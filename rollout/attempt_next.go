@@ -3,18 +3,36 @@ package rollout
 import (
 	"iter"
 	"maps"
+	"math"
 	"slices"
-	"strings"
 	"time"
 )
+
+// This is the only file of the package that changes a record. Package daemonset calls Resume, Advance and Await in policy_next.go.
+
+// Resume sets the record, and adapts it to the rules. If the stages have changed or the approval is missing, no stage has passed.
+//
+// Deprecated: Only package daemonset needs it. Use daemonset.Compute, whose plan contains the next record.
+func (a *Attempt) Resume(r Record) {
+	if approval := a.Rules.Approval; approval != nil && !a.listsAny(approval, a.Hashes) {
+		r.StaleApproval = false
+	}
+	r.KeepStable = a.Rules.KeepStable
+	a.Record = r
+	if stages := a.Rules.stagesDigest(); stages != r.Stages || !a.IsApproved(a.Rules.Approval) {
+		a.Record.Stages, a.Record.Passed = stages, 0
+	}
+}
 
 // Advance returns the next record of in.Attempt, and whether it differs. It applies one rule at a time. After a change, callers
 // set the record, evaluate all nodes again, and repeat the call.
 //
 // The nodes are those of the totals, in any order. Advance reads them only if the record is about to change.
+//
+// Deprecated: Only package daemonset needs it. Use daemonset.Compute, whose plan contains the next record.
 func (t *Totals) Advance(in *Input, nodes iter.Seq[*NodeUpdate]) (Record, bool) {
 	t.readPace(in)
-	a := advance{Totals: t, in: in, all: nodes, next: in.Attempt.Record}
+	a := advance{Totals: t, in: in, attempt: in.Attempt, all: nodes, next: in.Attempt.Record}
 	for _, rule := range [...]func(){
 		a.forgetEarly, a.noteRemovedPods, a.noteSick, a.noteSuspects, a.noteOutage, a.noteUnsteady, // what has happened on the nodes
 		a.forgetBaked, a.choose, a.tolerate, a.rememberFailures, a.pass, a.noteBaked, a.promote, // what follows from it
@@ -26,134 +44,225 @@ func (t *Totals) Advance(in *Input, nodes iter.Seq[*NodeUpdate]) (Record, bool) 
 	return a.next, false
 }
 
-// advance computes the next record. Its rules never modify the lists of the old one.
-type advance struct {
-	*Totals
-	in   *Input
-	all  iter.Seq[*NodeUpdate]
-	next Record
-}
-
-// with returns the nodes for which a fact is true.
-func (a *advance) with(f fact) []*policyResult {
-	if a.nodes[f] == 0 {
-		return nil
-	}
-	list := make([]*policyResult, 0, a.nodes[f])
-	for u := range a.all {
-		if u.policy != nil && u.policy.facts.has(f) {
-			list = append(list, u.policy)
-		}
-	}
-	return list
-}
-
-// changeSet returns a copy of the set with some nodes removed and others added.
-func changeSet(set []Digest, remove, add []*policyResult) []Digest {
-	return sortedSet(append(without(set, digestsOf(remove)), digestsOf(add)...))
-}
-
-// without returns a copy of the set without the elements of another set.
-func without(set, removed []Digest) []Digest {
-	return slices.DeleteFunc(slices.Clone(set), func(d Digest) bool { return inSet(removed, d) })
-}
-
-// prefer orders the node first for which the fact is true.
-func prefer(f fact, x, y *policyResult) int { return toInt(y.facts.has(f)) - toInt(x.facts.has(f)) }
-
-// planTime returns a time as the record contains it.
-func planTime(t time.Time) time.Time { return t.UTC().Truncate(time.Second) }
-
-func digestsOf(nodes []*policyResult) []Digest {
-	var set []Digest
-	for _, n := range nodes {
-		set = append(set, n.digest)
-	}
-	return sortedSet(set)
-}
-
-// promote makes the current revision stable when no working node is outdated or unproven, and most nodes are updated.
-func (a *advance) promote() {
-	attempt, r := a.in.Attempt, &a.next
-	if attempt.isStable() || a.nodes[isOutdated]+a.nodes[isUnproven] > 0 || 2*a.nodes[isUpdated] <= a.nodes[isCounted] || a.hasDoneHarm() {
-		return
-	}
-	// A stable revision needs no approval or partition, so a short outage of the waiting nodes would release them.
-	waits := attempt.openStage() != nil || a.pace.Partition > 0
-	if waits && a.nodes[isUnchanged] > 0 && !attempt.IsWayBack() {
-		return
-	}
-	r.Stable, r.Previous, r.Promoted = attempt.Hashes[0], r.Stable, attempt.needsPulls()
-	r.Chosen, r.Pools, r.Baked, r.PodRemoved = nil, nil, nil, nil
-	if attempt.IsWayBack() { // a revision that was undone needs its stages again
-		r.Previous = ""
-	}
-}
-
-// hasDoneHarm reports whether the update is rejected, has failed, or has added to many broken nodes. The user must then be able to go back.
-func (a *advance) hasDoneHarm() bool {
-	canGoBack := a.next.Stable != "" && !a.in.Attempt.IsWayBack()
-	return a.in.Attempt.isRejected() || canGoBack && (len(a.next.Failed) > 0 || a.nodes[staysTolerated] > 0 && a.areMany(a.excused()))
-}
-
+// forgetEarly forgets the nodes of Record.Early that have a pod again.
 func (a *advance) forgetEarly() {
-	if a.nodes[isEarly] < len(a.next.Early) {
-		a.next.Early = digestsOf(a.with(isEarly))
+	if a.count(inEarly, stays) < len(a.next.Early) {
+		a.next.Early = digestsOf(a.withEntry(inEarly, stays))
 	}
 }
 
 // noteRemovedPods leaves nodes without a pod, unless the partition or a pause needs their outdated pods.
 func (a *advance) noteRemovedPods() {
-	if r := &a.next; a.nodes[losesPodNewly] > 0 && a.progress.Outdated >= a.pace.Partition {
-		r.PodRemoved = sortedSet(slices.Concat(r.PodRemoved, firstDigests(a.with(losesPodNewly), maxListed-len(r.PodRemoved))))
+	if r := &a.next; a.count(inPodRemoved, joins) > 0 && a.progress.Outdated >= a.pace.Partition {
+		r.PodRemoved = addUpTo(r.PodRemoved, a.withEntry(inPodRemoved, joins), maxListed)
 	}
 }
 
-// rememberFailures keeps the failed nodes while they reach the limit. Only a working pod clears a node.
-func (a *advance) rememberFailures() {
-	attempt, r := a.in.Attempt, &a.next
-	added, removed := a.nodes[failsNewly], a.nodes[isRecovered]
-	switch {
-	case attempt.Rules.MaxFailed == nil || attempt.IsWayBack() || len(r.Failed)+added-removed < a.failureLimit():
-		r.Failed, r.Failures = nil, nil
-	case removed > 0 || added > 0 && len(r.Failed) < max(maxListed, a.failureLimit()):
-		a.changeFailed(without(r.Failed, digestsOf(a.with(isRecovered))), a.with(failsNewly))
+// noteSick updates Record.Sick. It forgets nodes that were removed or work again.
+func (a *advance) noteSick() {
+	known := a.count(inSick, stays)
+	if want := min(known+a.count(inSick, joins), maxSick); known != want || len(a.next.Sick) != want {
+		a.next.Sick = addUpTo(nil, a.with((*answers).isSick), maxSick)
 	}
 }
 
-// changeFailed sets Record.Failed to the kept nodes and as many new ones as fit. Record.Failures names the first of them.
-func (a *advance) changeFailed(kept []Digest, added []*policyResult) {
-	slices.SortFunc(added, func(x, y *policyResult) int { return strings.Compare(x.name, y.name) })
-	added = added[:min(len(added), max(0, max(maxListed, a.failureLimit())-len(kept)))]
-	failures := map[string]Reason{}
-	for _, name := range slices.Sorted(maps.Keys(a.next.Failures)) {
-		if inSet(kept, DigestOf(name)) {
-			failures[name] = a.next.Failures[name]
+// noteSuspects updates Record.Suspects. A suspect is sick if the undo fails there too, although it works on another node.
+func (a *advance) noteSuspects() {
+	switch r := &a.next; {
+	case a.count(inSick, mayJoin) > 0 && a.nodes.evidence[worksReached] > 0 && len(r.Sick) < maxSick:
+		sick := addUpTo(nil, a.withEntry(inSick, mayJoin), maxSick-len(r.Sick))
+		r.Sick, r.Suspects = sortedSet(slices.Concat(r.Sick, sick)), without(r.Suspects, sick)
+	case a.count(inSuspects, stays) < len(r.Suspects):
+		r.Suspects = digestsOf(a.withEntry(inSuspects, stays))
+	case a.count(inSuspects, joins) > 0 && len(r.Suspects) < maxListed:
+		r.Suspects = addUpTo(r.Suspects, a.withEntry(inSuspects, joins), maxListed)
+	}
+}
+
+// noteOutage records when a tenth of the untouched nodes became unreachable at once. The new template cannot be the cause there.
+// The record keeps the newest outages.
+func (a *advance) noteOutage() {
+	down := a.count(inOutages, joins)
+	needed := (down + a.count(inOutages, mayJoin) + 9) / 10
+	if down < max(needed, 1) {
+		return
+	}
+	nodes := a.withEntry(inOutages, joins)
+	slices.SortFunc(nodes, func(x, y *policyResult) int { return x.downSince.Compare(y.downSince) })
+	for i, last := range nodes[needed-1:] {
+		at := planTime(nodes[i].downSince)
+		if last.downSince.Sub(at) > outageSpread {
+			continue
+		}
+		outages := append(slices.Clone(a.next.Outages), at)
+		slices.SortFunc(outages, time.Time.Compare)
+		if outages = outages[max(0, len(outages)-maxOutages):]; !slices.EqualFunc(outages, a.next.Outages, time.Time.Equal) {
+			a.next.Outages = outages
+			return
 		}
 	}
-	for _, n := range added[:min(len(added), max(0, maxFailures-len(failures)))] {
-		failures[n.name] = n.why
-	}
-	a.next.Failed, a.next.Failures = changeSet(kept, nil, added), failures
 }
 
-// failureLimit returns how many failed nodes stop the update. The first stage can be too small to reach the limit of the rules.
-func (a *advance) failureLimit() int {
-	limit := a.in.Attempt.Rules.MaxFailed.Pods
-	if stage := a.in.Attempt.openStage(); stage != nil && a.next.Passed == 0 {
-		limit = min(limit, a.largestPool(a.in.Attempt))
+// noteUnsteady updates Record.Unsteady. A pod shows only its last change, so the record must remember an earlier one.
+func (a *advance) noteUnsteady() {
+	r, joining := &a.next, joins
+	if a.count(inUnsteady, joins) == 0 && a.nodes.details[isDisrupted] == 0 && a.usesBudget >= a.in.budget() { // old pods block the update
+		joining = mayJoin
 	}
-	return max(limit, 1)
+	if a.count(inUnsteady, stays) == len(r.Unsteady) && (a.count(inUnsteady, joining) == 0 || len(r.Unsteady) >= maxUnsteady) {
+		return
+	}
+	kept, next := digestsOf(a.withEntry(inUnsteady, stays)), map[Digest]time.Time{}
+	for _, n := range firstByName(a.withEntry(inUnsteady, joining), maxUnsteady-len(kept)) {
+		next[n.digest] = planTime(a.in.Now)
+	}
+	for _, d := range kept {
+		next[d] = r.Unsteady[d]
+	}
+	if !maps.EqualFunc(next, r.Unsteady, time.Time.Equal) {
+		r.Unsteady = next
+	}
+}
+
+// forgetBaked forgets removed members that had baked, so that other nodes can take their place.
+func (a *advance) forgetBaked() {
+	if r := &a.next; a.count(inBaked, stays)+a.count(inBaked, leaves) < len(r.Baked) {
+		present := digestsOf(a.with(func(n *answers) bool { return n.entries[inBaked].isListed() }))
+		a.changeChosen(without(r.Baked, present), nil)
+		r.Baked = present
+	}
+}
+
+// choose gives a stage without a selector its members.
+func (a *advance) choose() {
+	if leaving, joining := a.nextMembers(); len(leaving)+len(joining) > 0 {
+		a.changeChosen(leaving, joining)
+	}
+}
+
+// changeChosen changes Record.Chosen, and Record.Pools with it.
+func (a *advance) changeChosen(removed []Digest, added []*policyResult) {
+	r := &a.next
+	pools := map[Digest][]Digest{}
+	for _, id := range slices.Sorted(maps.Keys(r.Pools)) {
+		if left := without(r.Pools[id], removed); len(left) > 0 {
+			pools[id] = left
+		}
+	}
+	for _, n := range added {
+		if n.pool != 0 {
+			pools[n.pool] = sortedSet(append(pools[n.pool], n.digest))
+		}
+	}
+	r.Chosen, r.Pools = changeSet(r.Chosen, removed, added), pools
+}
+
+// tolerate leaves out failing nodes while they are few. Removed nodes count until the revision is stable, so that an autoscaler
+// cannot hide the damage.
+func (a *advance) tolerate() {
+	r := &a.next
+	most, _ := Scale(a.attempt.Rules.Tolerate, 0, math.MaxInt32) // a percentage is not taken back because the cluster shrinks
+	switch added := a.nodes.details[isTolerable]; {
+	case len(r.Tolerated) > most:
+		r.Tolerated = nil
+	case a.count(inTolerated, leaves) > 0: // of two nodes with one digest, the one that stays decides
+		r.Tolerated = changeSet(r.Tolerated, digestsOf(a.withEntry(inTolerated, leaves)), a.withEntry(inTolerated, stays))
+	case !a.attempt.onTrial() && a.count(inTolerated, stays) < len(r.Tolerated):
+		r.Tolerated = digestsOf(a.withEntry(inTolerated, stays))
+	case added > 0 && len(r.Failed) == 0 && len(r.Tolerated)+added <= a.tolerance():
+		r.Tolerated = changeSet(r.Tolerated, nil, a.with(func(n *answers) bool { return n.details[isTolerable] }))
+	}
+}
+
+// rememberFailures keeps the failed nodes while they reach the limit. Record.Failures names the first of them.
+func (a *advance) rememberFailures() {
+	r, added, removed := &a.next, a.count(inFailed, joins), a.count(inFailed, leaves)
+	if a.attempt.Rules.MaxFailed == nil || !a.attempt.onTrial() || len(r.Failed)+added-removed < a.failureLimit() {
+		r.Failed, r.Failures = nil, nil
+		return
+	}
+	room := max(maxListed, a.failureLimit())
+	if removed == 0 && (added == 0 || len(r.Failed) >= room) {
+		return
+	}
+	kept, failures := without(r.Failed, digestsOf(a.withEntry(inFailed, leaves))), map[string]Reason{}
+	for _, name := range slices.Sorted(maps.Keys(r.Failures)) {
+		if inSet(kept, DigestOf(name)) {
+			failures[name] = r.Failures[name]
+		}
+	}
+	joining := firstByName(a.withEntry(inFailed, joins), room-len(kept))
+	for _, n := range firstByName(joining, maxFailures-len(failures)) {
+		failures[n.name] = n.why
+	}
+	r.Failed, r.Failures = changeSet(kept, nil, joining), failures
 }
 
 // pass opens the next stage if nothing keeps the open one from passing.
 func (a *advance) pass() {
-	stage, r := a.in.Attempt.openStage(), &a.next
-	if stage == nil || a.stagePhase(a.in.Attempt) != "" {
+	stage, r := a.attempt.openStage(), &a.next
+	if stage == nil || a.stagePhase(a.attempt) != "" {
 		return
 	}
-	if stage.Selector == nil {
-		r.Chosen = digestsOf(a.with(isChosen))
+	if stage.chooses() {
+		r.Chosen = digestsOf(a.with(func(n *answers) bool { return n.candidacy.isChosen() }))
 	}
 	r.Passed, r.Opened, r.Pools, r.Baked = r.Passed+1, planTime(a.in.Now), nil, nil
+}
+
+// noteBaked updates Record.Baked while the stage waits for an approval or a verdict, which can take days.
+func (a *advance) noteBaked() {
+	switch r, added := &a.next, a.count(inBaked, joins); {
+	case a.count(inBaked, leaves) > 0:
+		r.Baked = without(r.Baked, digestsOf(a.withEntry(inBaked, leaves)))
+	case added > 0 && len(r.Baked)+added <= maxListed && (!a.attempt.IsApproved(a.attempt.Rules.Approval) || a.nodes.onlyLacksVerdicts()):
+		r.Baked = changeSet(r.Baked, nil, a.withEntry(inBaked, joins))
+	}
+}
+
+// promote makes the current revision stable once it has shown that it works.
+func (a *advance) promote() {
+	if a.attempt.isStable() || !a.worksOnMostNodes() || a.hasDoneHarm() {
+		return
+	}
+	r := &a.next
+	r.Stable, r.Previous, r.Promoted = a.attempt.Hashes[0], r.Stable, a.attempt.needsPulls()
+	r.Chosen, r.Pools, r.Baked, r.PodRemoved = nil, nil, nil, nil
+	if !a.attempt.onTrial() { // a revision that was undone needs its stages again
+		r.Previous = ""
+	}
+}
+
+// Await returns the record with the nodes that wait for the creation of an updated pod. A missing pod has no timestamp, so the
+// record stores when the wait began. Callers pass the nodes on which their plan starts the update with a create.
+// in.Attempt must not be nil.
+//
+// Almost all pods appear at once. To save writes, an empty list gets new nodes at most once in a deadline.
+//
+// Deprecated: Only package daemonset needs it. Use daemonset.Compute, whose plan contains the next record.
+func (t *Totals) Await(in *Input, r Record, starting []string) Record {
+	limit, before := in.Attempt.Rules.MaxFailed, r.Awaited
+	r.Awaited = nil
+	if limit == nil || !in.Attempt.onTrial() || len(t.withoutPod.reasons)+len(starting) == 0 {
+		return r
+	}
+	r.Awaited = map[string]time.Time{}
+	for _, name := range slices.Sorted(maps.Keys(before)) {
+		if _, waits := t.withoutPod.reasons[name]; waits || slices.Contains(starting, name) {
+			r.Awaited[name] = before[name]
+		}
+	}
+	if len(r.Awaited) > 0 || !in.Now.Before(r.LastAwaited.Add(limit.Deadline)) {
+		r.addAwaited(slices.Concat(t.withoutPod.sorted(), starting), min(limit.Pods, maxAwaited), planTime(in.Now))
+	}
+	return r
+}
+
+// addAwaited adds nodes to Awaited until it has the given size.
+func (r *Record) addAwaited(nodes []string, size int, now time.Time) {
+	for _, name := range nodes {
+		if _, ok := r.Awaited[name]; !ok && len(r.Awaited) < size {
+			r.Awaited[name], r.LastAwaited = now, now
+		}
+	}
 }

@@ -41,7 +41,7 @@ func PullStateOf(pod *corev1.Pod) PullState {
 }
 
 // PullWait describes a node whose pull pod is missing, rejected or delayed. The record must remember this, because a missing pod
-// and an error have no timestamp, and a rejected pod is replaced every minute.
+// and an error have no timestamp, and a rejected pod is replaced again and again.
 type PullWait struct {
 	Since     time.Time `json:"since"`               // after a delay, this is when an error about the image began
 	Rejection string    `json:"rejection,omitempty"` // the reason of the kubelet; empty if it has rejected no pull pod
@@ -54,17 +54,17 @@ type pullProblem uint8
 const (
 	noPullProblem    pullProblem = iota
 	pullBlocked                  // the node, the registry or the API server has hindered the pull for a deadline
-	imageErrorStalls             // an error about the image has lasted for a minute
+	imageErrorStalls             // an error about the image has lasted for pulls.Grace
 	imageErrorCounts             // that error has lasted for a deadline; only this is evidence against the template
 )
 
-// needsPulls reports whether an outdated pod stays while its pull pod cannot run. In an undo it does not.
+// needsPulls reports whether an outdated pod stays while its pull pod cannot run. It does until the end of an update, but not in an undo.
 func (a *Attempt) needsPulls() bool {
-	return (a.Rules.Method.PrePull || a.Rules.Method.InPlace) && (!a.IsWayBack() || a.Record.Promoted)
+	return (a.Rules.Method.PrePull || a.Rules.Method.InPlace) && (a.onTrial() || a.Record.Promoted)
 }
 
-// readPull returns the problem of the pull. The outdated pod still runs, so waiting for a retry costs nothing.
-func (s *nodeState) readPull() pullProblem {
+// findPullProblem returns the problem of the pull. The outdated pod still runs, so waiting for a retry costs nothing.
+func (s *observed) findPullProblem() pullProblem {
 	state, wait := PullStateOf(s.Pull), s.attempt.Record.PullWaits[s.Name]
 	switch {
 	case s.outdated == nil || state == PullDone || !s.works():
@@ -74,19 +74,19 @@ func (s *nodeState) readPull() pullProblem {
 		}
 	case s.hasLasted(kube.Later(s.Pull.CreationTimestamp.Time, wait.Since), s.deadline()):
 		return imageErrorCounts
-	case s.hasLasted(s.Pull.CreationTimestamp.Time, time.Minute):
+	case s.hasLasted(s.Pull.CreationTimestamp.Time, pulls.Grace):
 		return imageErrorStalls
 	}
 	return noPullProblem
 }
 
 // pullWaitsSince returns since when the node has waited for its images. It returns false if that wait has no deadline.
-func (s *nodeState) pullWaitsSince(state PullState) (time.Time, bool) {
+func (s *observed) pullWaitsSince(state PullState) (time.Time, bool) {
 	wait, listed := s.attempt.Record.PullWaits[s.Name]
 	switch {
 	case state == PullFailing:
 		return s.Pull.CreationTimestamp.Time, true
-	case !s.attempt.needsPulls(), !s.turn && !s.requested && state != PullRunning:
+	case !s.attempt.needsPulls(), !s.hasTurn() && s.gate != gateRequested && state != PullRunning:
 		return time.Time{}, false
 	case state == PullRejected && !listed:
 		return s.Pull.CreationTimestamp.Time, true
@@ -97,38 +97,38 @@ func (s *nodeState) pullWaitsSince(state PullState) (time.Time, bool) {
 }
 
 // hasLasted reports whether a time has passed since an event, and since the node became ready.
-func (s *nodeState) hasLasted(since time.Time, d time.Duration) bool {
+func (s *observed) hasLasted(since time.Time, d time.Duration) bool {
 	return s.hasCome(kube.Later(since, s.readyChanged()).Add(d))
 }
 
 // hasTolerablePull reports whether Rules.Tolerate can leave out a node with a blocked pull. It is false if Record.PullWaits is full,
 // because the update must stall if it cannot follow more nodes.
-func (s *nodeState) hasTolerablePull() bool {
-	return s.pull == pullBlocked && !s.held && s.blame.why == PullFailed && len(s.attempt.Record.PullWaits) < pulls.MaxWaits
+func (s *weighed) hasTolerablePull() bool {
+	return s.pull == pullBlocked && !s.isHeld() && s.evidence == hinderedPull && len(s.attempt.Record.PullWaits) < pulls.MaxWaits
 }
 
 // isExcusedFromPull reports whether a node keeps its pod while the update ends without it. Its step needs no budget, so it would be
 // selected for ever, and would replace a briefly unready pod without the images.
-func (s *nodeState) isExcusedFromPull() bool {
-	brieflyUnready := s.pull == pullBlocked && s.outdated.Health == NotReady && !s.broken
-	return s.isExcused() && s.works() && (PullStateOf(s.Pull) == PullFailing || brieflyUnready)
+func (s *weighed) isExcusedFromPull() bool {
+	brieflyUnready := s.pull == pullBlocked && s.outdated.Health == NotReady && !s.oldBroken
+	return s.evidence.isExcuse() && s.works() && (PullStateOf(s.Pull) == PullFailing || brieflyUnready)
 }
 
 // repeatsPull reports whether the step of a tolerated node can only create another pull pod.
-func (s *nodeState) repeatsPull() bool {
-	return s.isExcused() && s.pull == pullBlocked && s.outdated.Health != NotReady && s.Eligible && s.Role != OnlyStable
+func (s *weighed) repeatsPull() bool {
+	return s.evidence.isExcuse() && s.pull == pullBlocked && s.outdated.Health != NotReady && s.Eligible && s.Role != OnlyStable
 }
 
 // waitsForNextPull reports whether the node leaves its place in the budget to others, until its rejected pull pod is replaced.
-// The record lists a limited number of such nodes, so that not every node gets a pull pod each minute.
-func (s *nodeState) waitsForNextPull() bool {
+// The record lists a limited number of such nodes, so that not every node gets a pull pod again and again.
+func (s *observed) waitsForNextPull() bool {
 	_, listed := s.attempt.Record.PullWaits[s.Name]
 	return listed && PullStateOf(s.Pull) == PullRejected && s.outdated != nil && s.outdated.Health != NotReady && s.attempt.needsPulls()
 }
 
 // hasJustRejectedPull reports whether a stage should choose another node. If the node is chosen again later, it keeps its place, so
 // that the update can stall.
-func (s *nodeState) hasJustRejectedPull() bool {
+func (s *observed) hasJustRejectedPull() bool {
 	wait := s.attempt.Record.PullWaits[s.Name]
-	return wait.Rejection != "" && !s.hasCome(wait.Since.Add(time.Minute))
+	return wait.Rejection != "" && !s.hasCome(wait.Since.Add(pulls.Retry))
 }

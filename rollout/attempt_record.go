@@ -71,7 +71,10 @@ type Record struct {
 const (
 	maxSick     = 5000 // of Sick
 	maxListed   = 2000 // of Baked, Suspects, Tolerated and PodRemoved each, and of Failed unless FailureLimit.Pods is more
+	maxUnsteady = 200  // of Unsteady
+	maxAwaited  = 200  // of Awaited, which contains whole names
 	maxFailures = 10   // of Failures
+	maxOutages  = 10   // of Outages
 )
 
 // maxRecordBytes is four times what the API server allows for annotations.

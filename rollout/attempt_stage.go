@@ -2,22 +2,84 @@ package rollout
 
 import "cmp"
 
+// standing says what the open stage waits for on a node.
+type standing uint8
+
+const (
+	notMember  standing = iota // no stage is open, or it does not need the node
+	sickMember                 // the node would be a member, but is still sick
+
+	// The stage does not wait for these members; see delaysStage.
+	memberOptional         // the update is not complete there
+	memberOptionalUnjudged // the member lacks only PassedLabel
+
+	// The stage waits for these members.
+	memberUpdating // the updated pod is not available, or Terms.Pending has no end
+	memberBaking   // the member is updated, and pending until Terms.Until
+	memberUnjudged // the member lacks only PassedLabel
+
+	memberBaked // the member is updated, is not pending, and needs no verdict
+
+	numStandings
+)
+
+func (s standing) isMember() bool     { return s >= memberOptional }
+func (s standing) delaysStage() bool  { return s >= memberUpdating && s < memberBaked }
+func (s standing) lacksVerdict() bool { return s == memberUnjudged || s == memberOptionalUnjudged }
+
+// standing answers where the node stands in the open stage.
+func (s *weighed) standing(c completion) standing {
+	switch {
+	case s.stage == nil || !s.belongsTo(s.stage):
+		return notMember
+	case s.evidence == stillSick:
+		return sickMember
+	case s.part == noPart || s.evidence.isExcuse():
+		return notMember
+	}
+	return s.standingOfMember(c)
+}
+
+func (s *weighed) standingOfMember(c completion) standing {
+	switch ripe, delays := c == nodeUpdated && !s.terms.Pending, s.delaysStage(); {
+	case ripe && s.verdict == verdictPassed:
+		return memberBaked
+	case ripe && delays:
+		return memberUnjudged
+	case ripe:
+		return memberOptionalUnjudged
+	case !delays:
+		return memberOptional
+	case c == nodeUpdated && !s.terms.Until.IsZero():
+		return memberBaking
+	}
+	return memberUpdating
+}
+
+// delaysStage is false for a member that joined with the new template, has only lost its pod, or gets its request last.
+func (s *observed) delaysStage() bool {
+	joinedUpdated := !s.stage.chooses() && s.isNew() && s.outdated == nil
+	return !joinedUpdated && !s.isVacated() && !s.yieldsGate()
+}
+
+// isNew reports whether the node joined after the stage opened, or is missing, as a new node is in a stale cache.
+func (s *observed) isNew() bool {
+	return s.Object == nil || s.Object.CreationTimestamp.After(s.attempt.Record.Opened)
+}
+
 // stagePhase returns what the open stage waits for. The result is empty if the stage can pass.
 func (t *Totals) stagePhase(a *Attempt) Phase {
-	stage := a.openStage()
-	if stage.Selector == nil {
-		if phase := t.poolsPhase(a); phase != "" {
-			return phase
-		}
+	if phase := t.poolsPhase(a); phase != "" {
+		return phase
 	}
-	untested := t.nodes[runsNewTemplate] == 0 && a.Record.Passed == 0
+	untested := t.nodes.details[runsNewTemplate] == 0 && a.Record.Passed == 0
 	switch {
-	case untested && t.nodes[isSickMember] > 0:
+	case untested && t.nodes.standing[sickMember] > 0:
 		return Phase(StillBroken)
 	case untested:
 		return Phase(NoCanaryNodes)
-	case t.nodes[isFailing] > 0 || len(a.Record.Failed) > 0:
-		return stage.phase()
+	case t.nodes.failing() > 0 || len(a.Record.Failed) > 0:
+		return a.openStage().phase()
 	}
 	return t.membersPhase(a)
 }
@@ -26,8 +88,8 @@ func (t *Totals) stagePhase(a *Attempt) Phase {
 func (t *Totals) poolsPhase(a *Attempt) (phase Phase) {
 	for p := range t.poolsOf(a) {
 		switch {
-		case p.nodes[isMember] >= p.needed():
-			if t.nodes[isMember] == 0 && p.nodes[isSpare] > 0 && p.sickChoicesLeft() > 0 { // a pause delays the choice of a sick node
+		case p.nodes.members() >= p.needed():
+			if t.nodes.members() == 0 && p.nodes.spares() > 0 && p.sickChoicesLeft() > 0 { // a pause delays the choice of a sick node
 				phase = cmp.Or(phase, a.openStage().phase())
 			}
 		case p.choicesLeft() <= 0:
@@ -43,10 +105,12 @@ func (t *Totals) poolsPhase(a *Attempt) (phase Phase) {
 
 // membersPhase is stagePhase for a stage that has all members, while no node fails.
 func (t *Totals) membersPhase(a *Attempt) Phase {
+	// If the stage has only new nodes, one of them must have baked.
+	baked := t.nodes.awaited() == 0 && (t.nodes.standing[memberBaked] > 0 || t.nodes.details[runsNewTemplate] == 0)
 	switch {
-	case !t.hasBaked() && t.nodes[isUnripe] == 0 && t.nodes[needsVerdict] > 0:
+	case !baked && t.nodes.onlyLacksVerdicts():
 		return AwaitingAnalysis
-	case !t.hasBaked():
+	case !baked:
 		return a.openStage().phase()
 	case !a.IsApproved(a.Rules.Approval):
 		return AwaitingApproval
@@ -54,45 +118,10 @@ func (t *Totals) membersPhase(a *Attempt) Phase {
 	return ""
 }
 
-// largestPool returns the most members that the open stage needs in one pool.
-func (t *Totals) largestPool(a *Attempt) (members int) {
-	if a.openStage().Selector != nil {
-		return t.nodes[isMember]
-	}
-	for p := range t.poolsOf(a) {
-		members = max(members, p.needed())
-	}
-	return members
-}
-
-// hasBaked reports whether the open stage waits for no member. If it has only new nodes, one of them must have baked.
-func (t *Totals) hasBaked() bool {
-	return t.nodes[isAwaited] == 0 && (t.nodes[isBaked] > 0 || t.nodes[runsNewTemplate] == 0)
-}
-
+// phase returns the phase of a stage that only needs time.
 func (s *Stage) phase() Phase {
 	if s.Canary {
 		return Phase(CanaryIncomplete)
 	}
 	return Updating
-}
-
-// turnReason returns why nodes wait that do not belong to the open stage. The quota is that of nodes that start.
-func (t *Totals) turnReason(a *Attempt, start quota) Reason {
-	stage := a.openStage()
-	if stage == nil {
-		return ""
-	}
-	phase, stopped := Reason(t.stagePhase(a)), t.pace.Partition == AllNodes
-	switch {
-	case stopped && t.pace.Until.IsZero():
-		return t.pace.Reason
-	case phase == NoCanaryNodes || phase == CanariesLost || phase == StillBroken:
-		return phase
-	case stopped || stage.Selector == nil && start.nodes <= 0:
-		return start.reason
-	case stage.Canary:
-		return CanaryIncomplete
-	}
-	return LowerRanksFirst
 }

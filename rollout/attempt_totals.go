@@ -3,84 +3,118 @@ package rollout
 import (
 	"cmp"
 	"maps"
-	"math/bits"
 	"slices"
 	"time"
 
 	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
-// evidence adds up the facts of all nodes.
-type evidence struct {
-	nodes             factCounts
-	pools             map[Digest]*factCounts // empty without Stage.PerLabel
+// attemptTotals adds up the answers of all nodes.
+type attemptTotals struct {
+	nodes             counts
+	pools             map[Digest]*counts // empty without Stage.PerLabel
 	leftOut, needHelp names
 	withoutPod        names
 	baking            map[time.Time]int // how many members have baked at which time
 	bakedAt           time.Time         // the last of these times, after Select
 }
 
-// factCounts says for how many nodes each fact is true.
-type factCounts [numFacts]int
-
-func (c *factCounts) add(f facts, by int) {
-	for rest := uint64(f); rest != 0; rest &= rest - 1 {
-		c[bits.TrailingZeros64(rest)] += by
-	}
-}
-
-func (e *evidence) count(p *policyResult, by int) {
-	e.nodes.add(p.facts, by)
+func (t *attemptTotals) add(p *policyResult, by int) {
+	t.nodes.add(&p.answers, by)
 	if p.pool != 0 {
-		e.countInPool(p, by)
+		t.addToPool(p, by)
 	}
-	if p.facts.has(isLeftOut) {
-		e.leftOut.count(p, by)
+	if p.completion.isLeftOut() {
+		t.leftOut.count(p, by)
 	}
-	if p.facts.has(isWithoutPod) {
-		e.withoutPod.count(p, by)
+	if p.entries[inAwaited] == joins {
+		t.withoutPod.count(p, by)
 	}
-	if p.facts.has(needsHelp) {
-		e.needHelp.count(p, by)
+	if p.details[needsHelp] {
+		t.needHelp.count(p, by)
 	}
-	if p.facts.has(isBaking) {
-		countKey(&e.baking, p.terms.Until.UTC(), by)
-		e.bakedAt = kube.Later(e.bakedAt, p.terms.Until.UTC())
-	}
-}
-
-func (e *evidence) countInPool(p *policyResult, by int) {
-	if e.pools == nil {
-		e.pools = map[Digest]*factCounts{}
-	}
-	if e.pools[p.pool] == nil {
-		e.pools[p.pool] = &factCounts{}
-	}
-	nodes := e.pools[p.pool]
-	if nodes.add(p.facts, by); *nodes == (factCounts{}) {
-		delete(e.pools, p.pool)
+	if p.standing == memberBaking {
+		countKey(&t.baking, p.terms.Until.UTC(), by)
+		t.bakedAt = kube.Later(t.bakedAt, p.terms.Until.UTC())
 	}
 }
 
-// countKey changes a count in a map, which can be nil. The map contains no zero.
-func countKey[K comparable](counts *map[K]int, key K, by int) {
-	if *counts == nil {
-		*counts = map[K]int{}
+func (t *attemptTotals) addToPool(p *policyResult, by int) {
+	if t.pools == nil {
+		t.pools = map[Digest]*counts{}
 	}
-	if (*counts)[key] += by; (*counts)[key] == 0 {
-		delete(*counts, key)
+	if t.pools[p.pool] == nil {
+		t.pools[p.pool] = &counts{}
+	}
+	nodes := t.pools[p.pool]
+	if nodes.add(&p.answers, by); *nodes == (counts{}) {
+		delete(t.pools, p.pool)
 	}
 }
 
 // readBaking corrects bakedAt if no member bakes that long any more.
-func (e *evidence) readBaking() {
-	if e.bakedAt.IsZero() || e.baking[e.bakedAt] > 0 {
+func (t *attemptTotals) readBaking() {
+	if t.bakedAt.IsZero() || t.baking[t.bakedAt] > 0 {
 		return
 	}
-	e.bakedAt = time.Time{}
-	if times := slices.SortedFunc(maps.Keys(e.baking), time.Time.Compare); len(times) > 0 {
-		e.bakedAt = times[len(times)-1]
+	t.bakedAt = time.Time{}
+	if times := slices.SortedFunc(maps.Keys(t.baking), time.Time.Compare); len(times) > 0 {
+		t.bakedAt = times[len(times)-1]
 	}
+}
+
+// counts says how many nodes give each answer.
+type counts struct {
+	completion [numCompletions]int
+	evidence   [numEvidence]int
+	standing   [numStandings]int
+	candidacy  [numCandidacies]int
+	entries    [numLists][numEntries]int
+	details    [numDetails]int
+}
+
+func (c *counts) add(a *answers, by int) {
+	c.completion[a.completion] += by
+	c.evidence[a.evidence] += by
+	c.standing[a.standing] += by
+	c.candidacy[a.candidacy] += by
+	for list, entry := range &a.entries {
+		c.entries[list][entry] += by
+	}
+	for detail, isTrue := range &a.details {
+		c.details[detail] += by * toInt(isTrue)
+	}
+}
+
+// sum returns how many nodes give one of the answers that match.
+func sum[Answer ~uint8](nodes []int, matches func(Answer) bool) (total int) {
+	for answer, n := range nodes {
+		total += n * toInt(matches(Answer(answer)))
+	}
+	return total
+}
+
+func (c *counts) updated() int     { return c.completion[nodeUpdated] }
+func (c *counts) incomplete() int  { return sum(c.completion[:], completion.isIncomplete) }
+func (c *counts) failing() int     { return sum(c.evidence[:], evidence.isAgainst) }
+func (c *counts) failedPulls() int { return sum(c.evidence[:], evidence.isAboutPull) }
+func (c *counts) members() int     { return sum(c.standing[:], standing.isMember) }
+func (c *counts) awaited() int     { return sum(c.standing[:], standing.delaysStage) }
+func (c *counts) spares() int      { return sum(c.candidacy[:], candidacy.isSpare) }
+
+// manyExcused reports whether the update does not work on so many excused nodes that the daemon is the cause, and not the nodes.
+func (c *counts) manyExcused() bool {
+	return c.details[failsExcused] > min(max(2, c.details[isCounted]/10), c.updated())
+}
+
+// onlyBakes reports whether a member bakes, and the open stage needs nothing but time and verdicts.
+func (c *counts) onlyBakes() bool {
+	return c.standing[memberBaking] > 0 && c.standing[memberUpdating] == 0 && c.failing() == 0
+}
+
+// onlyLacksVerdicts reports whether a member needs a verdict, and none needs anything else.
+func (c *counts) onlyLacksVerdicts() bool {
+	return c.standing[memberUpdating]+c.standing[memberBaking] == 0 && sum(c.standing[:], standing.lacksVerdict) > 0
 }
 
 // names is a set of nodes with their reasons. It sorts them only if the set has changed, because a changed node leaves it and returns.

@@ -3,7 +3,6 @@ package rollout
 import (
 	"cmp"
 	"slices"
-	"time"
 )
 
 // NodeUpdate is what one node needs from an update, whatever happens on other nodes. The zero value
@@ -11,7 +10,7 @@ import (
 type NodeUpdate struct {
 	Step   Step
 	Limit  Limit  // what limits the number of nodes that take this step now
-	Reason Reason // why the step is taken, or why the node waits
+	Reason Reason // why the step is taken, or the reason of StepWait; Totals.Wait says why another step must wait
 	Pod    Pod    // the outdated pod to delete
 	// UsesBudget means that the node counts against the budget, whether or not it takes a step.
 	UsesBudget bool
@@ -34,7 +33,7 @@ const (
 	StepSurge              // create an updated pod next to the outdated one
 )
 
-// Limit says what limits the number of nodes that take a step at the same time.
+// Limit says what limits the number of nodes that take a step at the same time. [Totals.Select] has the quotas of each limit.
 type Limit uint8
 
 // The limits.
@@ -45,14 +44,14 @@ const (
 	LimitInPlace              // what the steps of LimitBudget leave of maxSurge; unrelated to Method.InPlace
 	LimitSurplus              // the number of available pods beyond the desired number
 
-	// The following limits need an Attempt.
+	// The following limits need an Attempt. A pause or the partition delays all of them, except where noted.
 
-	LimitMissing   // the partition; see Node.Missing
-	LimitRepair    // the partition, because the pod can be the cause of a problem
-	LimitReached   // the budget that reached nodes leave, because the pod is only briefly unready
-	LimitEarly     // as LimitTurn, but one broken pod updates if the open stage needs its share of the budget
-	LimitTurn      // no node takes the step, because an earlier stage is open
-	LimitRequested // as LimitReserved, but no partition or pause, because the gate of the node is open
+	LimitMissing   // the node gets its missing pod from the current template; see Node.Missing
+	LimitRepair    // the outdated pod can be the cause of a problem, so it needs neither its turn nor the budget
+	LimitReached   // the outdated pod is only briefly unready, so it needs the budget that reached nodes leave
+	LimitEarly     // as LimitTurn, but the outdated pod is broken; one such pod updates if the open stage needs its share of the budget
+	LimitTurn      // the node waits until the open stage has passed
+	LimitRequested // as LimitReserved, but neither pause nor partition, because the gate of the node is open
 
 	LimitReserved // the budget without the nodes of Terms.UsesBudget, because the node is one of them; it needs no Attempt
 
@@ -201,37 +200,10 @@ func pairOf(pods []Pod) pair {
 	return p
 }
 
-// Terms returns the terms of the policy for the node.
-func (u *NodeUpdate) Terms() Terms {
-	if u.policy == nil {
-		return Terms{}
-	}
-	return u.policy.terms
-}
-
 // Compare orders steps by urgency: first those that need no budget, then by rank.
 func (u *NodeUpdate) Compare(o *NodeUpdate) int {
 	return cmp.Or(toInt(u.needsBudget())-toInt(o.needsBudget()), cmp.Compare(u.Terms().Rank, o.Terms().Rank))
 }
-
-// Recheck returns when the update changes by itself, because a pod starts or stops counting as broken. Zero means never.
-func (u *NodeUpdate) Recheck() time.Time {
-	if u.policy == nil {
-		return time.Time{}
-	}
-	return u.policy.recheck
-}
-
-// HasFailedPull reports whether the pull has had an error about the image for a minute, or another problem for a deadline.
-// It is false for a tolerated node.
-func (u *NodeUpdate) HasFailedPull() bool { return u.has(isPullFailed) }
-
-// IsEarly reports whether a step that the node takes replaces a broken pod before its turn; see Record.Early.
-func (u *NodeUpdate) IsEarly() bool {
-	return u.Limit == LimitEarly || u.IsHeld() && u.has(isBeforeTurn)
-}
-
-func (u *NodeUpdate) has(f fact) bool { return u.policy != nil && u.policy.facts.has(f) }
 
 func (u *NodeUpdate) needsBudget() bool {
 	return u.Limit == LimitBudget || u.Limit == LimitInPlace || u.Limit == LimitSurplus || u.Limit == LimitReserved

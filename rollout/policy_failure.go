@@ -8,6 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/daemonplan/daemonplan/internal/kube"
+	"github.com/daemonplan/daemonplan/internal/pulls"
 )
 
 // ReadyChanged returns when the pod became ready or not ready. Without a Ready condition, it is the creation time.
@@ -37,7 +38,7 @@ func startGraceEnd(pod *corev1.Pod, deadline time.Duration) time.Time {
 	if pod.Status.Phase == corev1.PodFailed {
 		return time.Time{}
 	}
-	since, grace, patch := ReadyChanged(pod), min(time.Minute, deadline), PatchOf(pod)
+	since, grace, patch := ReadyChanged(pod), min(pulls.Grace, deadline), PatchOf(pod)
 	for _, containers := range [...][]corev1.ContainerStatus{pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses} {
 		for i := range containers {
 			c := &containers[i]

@@ -48,6 +48,9 @@ type Stage struct {
 	PerLabel string
 }
 
+// chooses reports whether there is a stage, and it chooses its members.
+func (s *Stage) chooses() bool { return s != nil && s.Selector == nil }
+
 // Approval lists what users have approved. HASH/NUMBER approves one attempt. HASH approves a revision, unless it was in the
 // list when the revision returned.
 type Approval struct {
@@ -59,6 +62,18 @@ type FailureLimit struct {
 	Pods     int           // the number of failing nodes at which the update stops
 	Deadline time.Duration // how long a pod can be not ready, or not created
 	Rollback bool          // whether the DaemonSet then returns to the stable revision
+}
+
+// Method says how a node updates once the update has chosen it. The zero value deletes the outdated pod at once. No other value
+// works with surge. Package daemonset plans the first thing that is missing: the pull, the gate, then the patch or delete.
+type Method struct {
+	PrePull bool   `json:"prePull,omitempty"` // the outdated pod stays until the node has the new images
+	Gate    string `json:"gate,omitempty"`    // the key of a node label; see RequestLabel
+	InPlace bool   `json:"inPlace,omitempty"` // patch the images of the pod where that is safe; it includes PrePull
+}
+
+func (m Method) and(o Method) Method {
+	return Method{PrePull: m.PrePull || o.PrePull, Gate: cmp.Or(m.Gate, o.Gate), InPlace: m.InPlace || o.InPlace}
 }
 
 // DefaultDeadline is how long a pod can be not ready without a FailureLimit, before it counts as broken.

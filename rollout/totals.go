@@ -4,44 +4,29 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-	"time"
 )
 
 // Totals adds up what all nodes need from an update. The zero value is that of no nodes.
+//
+// Callers use it as [Decide] does: Add or Remove nodes, call Select once, and then Take the steps in order of node name.
+// Wait, Pace and Account read the result of Select.
 type Totals struct {
 	usesBudget int       // nodes that use the budget
 	available  int       // nodes with an available pod; only updates with surge count them
-	buckets    []*bucket // by rank and group
+	buckets    []*bucket // by rank and group; without a policy, there is one
 
-	// These fields count eligible nodes, and only with a policy. All except progress leave out exempt nodes.
-	progress    Progress
-	started     int            // nodes on which the update has started
-	unavailable int            // nodes that Pace.Budget limits
-	reserved    int            // those of them that count only because of Terms.UsesBudget
-	groupSizes  map[string]int // by Terms.Group; buckets forget complete nodes
-
-	evidence // only with an Attempt
-
-	// Select sets these fields.
-	selected   int  // its result, without the steps of limitPull
-	gates      int  // how many more nodes can be held
-	yields     bool // see Yields
-	pace       Pace
-	keepReason Reason // why ineligible nodes keep their outdated pods; empty if they lose them
+	policyTotals
+	attemptTotals
+	selection
 }
 
 // bucket counts the nodes with the same Terms.Rank and Terms.Group.
 type bucket struct {
-	rank         int
-	group        string
-	incomplete   int            // nodes for which higher ranks can wait
-	pending      int            // incomplete nodes that become complete by themselves
-	pendingUntil time.Time      // when the last of them becomes complete; Remove does not change it
-	unavailable  int            // nodes that Pace.PerGroup limits
-	reserved     int            // as in Totals
-	disrupted    int            // reached nodes that are not complete
-	steps        [numLimits]int // nodes that need a step
-	ineligible   [numLimits]int // nodes in steps that are not eligible; see NodeUpdate.leavesIneligible
+	rank       int
+	group      string
+	steps      [numLimits]int // nodes that need a step
+	ineligible [numLimits]int // nodes in steps that are not eligible; see NodeUpdate.leavesIneligible
+	policyBucket
 
 	// Select sets these fields.
 	allowed [numLimits]int    // nodes that can take their step now
@@ -55,27 +40,8 @@ func (t *Totals) Add(u *NodeUpdate) { t.count(u, 1) }
 func (t *Totals) Remove(u *NodeUpdate) { t.count(u, -1) }
 
 func (t *Totals) count(u *NodeUpdate, by int) {
-	if p := u.policy; p != nil {
-		t.progress.add(&p.progress, by)
-		t.evidence.count(p, by)
-		if p.eligible && !p.terms.Exempt {
-			b := t.bucketOf(u)
-			t.started += by * (1 - p.progress.Outdated)
-			if b.group != "" {
-				countKey(&t.groupSizes, b.group, by)
-			}
-			b.incomplete += by * (1 - p.progress.Complete)
-			b.pending += by * p.progress.Pending
-			if p.progress.Pending > 0 && p.terms.Until.After(b.pendingUntil) {
-				b.pendingUntil = p.terms.Until
-			}
-			unavailable := by * max(p.progress.Unavailable, toInt(u.UsesBudget)) // a node with a surge pod uses the budget
-			b.disrupted += by * toInt(p.facts.has(isDisrupted))
-			b.reserved += by * toInt(p.reserved)
-			t.reserved += by * toInt(p.reserved)
-			b.unavailable += unavailable
-			t.unavailable += unavailable
-		}
+	if u.policy != nil {
+		t.countTerms(u, by)
 	}
 	for ; u != nil; u = u.More {
 		t.usesBudget += by * toInt(u.UsesBudget)
@@ -103,7 +69,10 @@ func (t *Totals) bucketOf(u *NodeUpdate) *bucket {
 	return t.buckets[i]
 }
 
-// leavesIneligible reports whether the step deletes a pod from an ineligible node, and the policy can prevent that.
-func (u *NodeUpdate) leavesIneligible() bool {
-	return u.policy != nil && !u.policy.eligible && u.Limit != LimitNone && u.Limit != LimitRepair && u.Limit != LimitRequested
+// toInt returns 1 for true.
+func toInt(b bool) int { //nolint:revive // the parameter is a value, not a control flag
+	if b {
+		return 1
+	}
+	return 0
 }

@@ -4,6 +4,7 @@ package pulls
 import (
 	"slices"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -12,6 +13,14 @@ import (
 
 // MaxWaits is the most nodes in rollout.Record.PullWaits.
 const MaxWaits = 100
+
+// Grace is how long the kubelet can retry a failed pull, or another error at the start of a container. After it, an updated pod
+// is broken, and a pull pod stalls the update. Errors of the registry or the network get a whole deadline instead.
+// The judges have their own copies: startGrace in package simulate, and in internal/promises.
+const Grace = time.Minute
+
+// Retry is the age at which a rejected pull pod is replaced, and at which a running one counts as delayed.
+const Retry = time.Minute
 
 // Remedy is the advice for an update that waits for a pull.
 const Remedy = "To update without a pull, remove prePull and inPlace from the rollout policy."

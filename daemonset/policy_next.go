@@ -1,0 +1,156 @@
+package daemonset
+
+import (
+	"errors"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/daemonplan/daemonplan/rollout"
+)
+
+// This is the only file of the package that changes a record. A sync makes the next record in three steps:
+//
+//  1. withOrder applies an abort or a retry to the stored record.
+//  2. evaluateNodes resumes that record or begins a new one, and advances it by what the nodes show.
+//  3. nextRecord adds what the plan itself does. finishPods stores the result.
+
+// withOrder returns a stored record with the order applied, unless the record has it already. The hash is that of its revision.
+func withOrder(r rollout.Record, hash string, o order) rollout.Record {
+	beginUndo(&r, hash) // older programs took this step only at the end of the undo
+	if o == (order{}) || o.number <= r.Orders {
+		return r
+	}
+	if r.Orders = o.number; o.rejects {
+		reject(&r, o.hash)
+		return r
+	}
+	if o.hash == hash && slices.Contains(r.Rejected, hash) { // the attempt continues, and no pod can clear a failed node that was removed
+		r.Retried = r.Retried || len(r.Failed) > 0
+		r.Failed, r.Failures, r.Undone, r.UndoneOn = nil, nil, "", nil
+	}
+	r.Rejected = withoutHash(r.Rejected, o.hash)
+	return r
+}
+
+// maxRounds limits the changes of the record for one stage in one plan. Only nodes with the same digest can make the rules undo each
+// other. The number is a multiple of the length of such cycles, so that the next plan ends with the same record.
+const maxRounds = 120
+
+// evaluateNodes also advances the record. Every plan begins with the stored record, because the write of the last one can have failed.
+func (a *attempt) evaluateNodes() {
+	if !a.records.running || a.resumed.Version == 0 { // a new attempt depends on the pods and the time
+		a.resumed = a.firstRecord()
+	}
+	a.early = nil
+	record, changed := a.resumed, true
+	for rounds := maxRounds * (len(a.state.Rules.Stages) + 1); changed && rounds >= 0; rounds-- {
+		a.evaluateWith(record)
+		record, changed = a.totals.update.Advance(&a.rollout, a.allUpdates)
+	}
+}
+
+// firstRecord returns the record with which a plan begins: the stored one, or that of a new attempt.
+func (a *attempt) firstRecord() rollout.Record {
+	r := a.records.newest
+	if !a.records.running {
+		r = a.newRecord(&r)
+	}
+	beginUndo(&r, a.hashes...) // the stored record can be on an equal revision
+	r.Attempt = a.revision.Number
+	state := a.state
+	state.Resume(r)
+	return state.Record
+}
+
+// newRecord returns the record of a new attempt.
+func (a *attempt) newRecord(last *rollout.Record) rollout.Record {
+	r := rollout.Record{
+		Version: rollout.RecordVersion, Stable: a.findStable(), Previous: last.Previous, Sick: last.Sick,
+		Rejected: last.Rejected, Orders: last.Orders, StaleApproval: a.records.returned, KeepStable: last.KeepStable,
+	}
+	if slices.Contains(r.Rejected, r.Stable) { // findStable can derive a rejected revision from the pods
+		r.Stable = last.Stable
+	}
+	beginUndo(&r, a.hashes...)
+	if slices.Contains(a.hashes, r.Stable) || a.rejected != "" {
+		r.Undone, r.UndoneOn = a.undoneRelease()
+	}
+	r.Opened = a.findStart(&r)
+	if a.canRecord() { // otherwise each plan would begin the attempt again, and excuse the nodes that are down
+		r.Started, r.Sick = r.Opened, a.withFullNodes(r.Sick, a.readStable(r.Stable).matcher)
+	}
+	return r
+}
+
+// finishPods ends the plan of an attempt, after all steps are taken.
+func (a *attempt) finishPods(plan *Plan, allowed int) {
+	if a.totals.changes == 0 {
+		a.planNextChange(plan, allowed)
+	}
+	a.planLeftovers(plan, a.keepsRequest, func(pull *corev1.Pod) bool { return a.keepsPull(plan, pull) })
+	next, rollsBack := a.nextRecord(plan), a.rollsBack()
+	if rollsBack && !a.state.Rules.KeepSpec {
+		a.planRollback(plan)
+	}
+	a.planRecord(plan, &next)
+	plan.Rollout = a.account(&next, rollsBack)
+	if text := a.reported.ineffective; text != "" { // only now, because it depends on the pace
+		plan.Warnings = append(plan.Warnings, a.ds.warning(IneffectivePolicy, errors.New(text)))
+	}
+}
+
+// nextRecord returns the record to store: the advanced one, with what the plan does.
+func (a *attempt) nextRecord(plan *Plan) rollout.Record {
+	r := a.state.Record
+	if len(a.early) > 0 {
+		r.Early = slices.Concat(r.Early, a.early)
+		slices.Sort(r.Early)
+	}
+	r = a.totals.update.Await(&a.rollout, r, plan.startingCreates())
+	r.SkipPulls = a.hasPullsLeft() && a.hasRefusedPull()
+	if r.PullWaits = nil; a.hasPullsLeft() && !r.SkipPulls {
+		r.PullWaits, r.LastAwaited = a.nextPullWaits(plan, r.LastAwaited)
+	}
+	if a.state.Rules.KeepSpec && a.rollsBack() { // the pods return only after the rejection is stored
+		reject(&r, a.revision.Hash)
+		r.Undone, r.UndoneOn = a.revision.Hash, failedNodes(&r)
+	}
+	return r
+}
+
+// beginUndo makes the previous revision stable again if it has one of these hashes. The revision that is undone is then no longer
+// the target of a rollback, and needs its stages again.
+func beginUndo(r *rollout.Record, hashes ...string) {
+	if r.Previous != "" && slices.Contains(hashes, r.Previous) {
+		r.Stable, r.Previous = r.Previous, ""
+	}
+}
+
+// reject adds a revision to the rejected ones. If it has just become stable, the revision before it is stable again.
+func reject(r *rollout.Record, hash string) {
+	if r.Stable == hash {
+		r.Stable, r.Previous = r.Previous, ""
+	}
+	if r.Previous == hash {
+		r.Previous = ""
+	}
+	const maxRejected = 10
+	all := append(withoutHash(r.Rejected, hash), hash)
+	r.Rejected = all[max(0, len(all)-maxRejected):]
+}
+
+func withoutHash(hashes []string, hash string) []string {
+	return slices.DeleteFunc(slices.Clone(hashes), func(h string) bool { return h == hash })
+}
+
+// startingCreates returns the nodes on which a create starts the update.
+func (p Plan) startingCreates() []string {
+	var nodes []string
+	for _, c := range p.Creates {
+		if startsUpdate(c.Reason) {
+			nodes = append(nodes, c.Node)
+		}
+	}
+	return nodes
+}

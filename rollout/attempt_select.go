@@ -1,0 +1,116 @@
+package rollout
+
+import (
+	"math"
+	"slices"
+)
+
+// This file contains the parts of Select for the limits that only an attempt sets.
+
+// stopIfFailed changes the pace if the revision is rejected, or if too many nodes fail.
+func (t *Totals) stopIfFailed(a *Attempt) {
+	switch {
+	case a.isRejected():
+		t.pace = Pace{Partition: AllNodes, Reason: Rejected}
+	case a.Rules.MaxFailed == nil:
+	case !a.onTrial() && t.nodes.failing() >= a.Rules.MaxFailed.Pods:
+		t.pace.OnlyRepairs = TooManyFailed
+	case len(a.Record.Failed) > 0:
+		stop := Pace{Partition: AllNodes, Reason: TooManyFailed}
+		if a.Rules.MaxFailed.Rollback && t.pace.Reason != Paused { // a pause lets the user examine the failed pods
+			stop.Rollback = TooManyFailed
+		}
+		t.pace = t.pace.and(stop)
+	}
+}
+
+// allowFirst decides about nodes without a pod and held nodes, before the other nodes can use their quotas.
+func (t *Totals) allowFirst(in *Input, q *quotas) {
+	t.readBaking()
+	if t.needStep(LimitReached, limitLast) {
+		disrupted := t.nodes.details[isDisrupted]
+		q.afterReached = t.budgetOf(in.budget()-disrupted, disrupted, func(b *bucket) int { return b.disrupted })
+	}
+	t.gates = stricter(max(in.budget(), 1), t.pace.Budget) - t.nodes.details[isHeld]
+	// A broken pod can need a request, unless its node is left out.
+	t.yields = t.nodes.details[hasBrokenOldPod] > 0 && t.needStep(LimitPolicy, limitHeld, LimitRepair, LimitEarly)
+	for _, b := range t.buckets {
+		t.allow(b, LimitMissing, t.rankQuota(q, b))
+		if t.allow(b, LimitRequested, q.forReserved.group(b.group), &q.forReserved.all) > 0 {
+			t.yields = false
+		}
+		q.afterReached.use(b.group, t.allow(b, limitHeld, t.rankQuota(q, b), &q.ordinary))
+	}
+}
+
+// allowLast decides about the nodes that get what the others leave. It returns the number of repeated pulls. They are no progress,
+// and must not change the phase.
+func (t *Totals) allowLast(a *Attempt, q *quotas) (repeatedPulls int) {
+	if a == nil {
+		return 0
+	}
+	for _, b := range t.buckets {
+		t.allow(b, LimitReached, t.rankQuota(q, b), &q.ordinary, q.afterReached.group(b.group), &q.afterReached.all)
+	}
+	t.allowOutOfTurn(a, q)
+	retries := quota{toInt(t.pace.Partition < AllNodes) * math.MaxInt, t.pace.Reason}
+	for _, b := range t.buckets {
+		repeatedPulls += t.allow(b, limitPull, &retries)
+	}
+	t.selected -= repeatedPulls
+	return repeatedPulls
+}
+
+// allowOutOfTurn decides about nodes that wait for the open stage, and about sick nodes that wait for the working ones.
+func (t *Totals) allowOutOfTurn(a *Attempt, q *quotas) {
+	closed := quota{0, t.whyBeforeTurn(a, q.start)}
+	early, last := closed, quota{math.MaxInt, BudgetExhausted}
+	if t.workingNodesWait() {
+		last.nodes = 0
+	}
+	stageWaits := t.needStep(LimitBudget, LimitInPlace, LimitReserved)
+	if stageWaits && t.selected == 0 && t.nodes.details[isDisrupted] == 0 { // broken pods of later stages can fill the budget for ever
+		early.nodes = 1
+	}
+	for _, b := range t.buckets {
+		t.allow(b, LimitEarly, &early, t.rankQuota(q, b))
+		t.allow(b, LimitTurn, &closed)
+		t.allow(b, limitLast, t.rankQuota(q, b), &q.ordinary, &last, q.afterReached.group(b.group), &q.afterReached.all)
+	}
+}
+
+// whyBeforeTurn returns why nodes wait that do not belong to the open stage. The quota is that of nodes that start.
+func (t *Totals) whyBeforeTurn(a *Attempt, start quota) Reason {
+	stage := a.openStage()
+	if stage == nil {
+		return ""
+	}
+	phase, stopped := Reason(t.stagePhase(a)), t.pace.Partition == AllNodes
+	switch {
+	case stopped && t.pace.Until.IsZero():
+		return t.pace.Reason
+	case phase == NoCanaryNodes || phase == CanariesLost || phase == StillBroken:
+		return phase
+	case stopped || stage.chooses() && start.nodes <= 0:
+		return start.reason
+	case stage.Canary:
+		return CanaryIncomplete
+	}
+	return LowerRanksFirst
+}
+
+// workingNodesWait reports whether nodes with an available pod can update before a sick one. They cannot behind a stage that has
+// only sick members.
+func (t *Totals) workingNodesWait() bool {
+	onlySickMembers := t.nodes.members() > 0 && t.nodes.awaited()+t.nodes.standing[memberBaked] == 0
+	return t.needStep(LimitBudget, LimitReserved) || t.needStep(LimitTurn) && !onlySickMembers
+}
+
+// needStep reports whether some node needs a step with one of the limits.
+func (t *Totals) needStep(limits ...Limit) bool {
+	return slices.ContainsFunc(t.buckets, func(b *bucket) bool {
+		return slices.ContainsFunc(limits, func(l Limit) bool { return b.steps[l] > 0 })
+	})
+}
+
+func (l Limit) isBeforeTurn() bool { return l == LimitTurn || l == LimitEarly }
