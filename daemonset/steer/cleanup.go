@@ -1,11 +1,10 @@
 package steer
 
 import (
-	"encoding/json"
-
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/internal/method"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -25,11 +24,7 @@ func CleanUp(o daemonset.Objects) daemonset.Plan {
 		if owner, ok := daemonset.PullFor(pod); ok && owner == plan.DaemonSetRef {
 			plan.Deletes = append(plan.Deletes, daemonset.PodDelete{Node: pod.Spec.NodeName, Pod: ref, Reason: daemonset.PullEnded})
 		} else if pod.Labels[rollout.RequestLabel] != "" && metav1.IsControlledBy(pod, ds) {
-			patch, _ := json.Marshal(map[string]any{"metadata": map[string]any{ // it contains only strings
-				"uid": pod.UID, "resourceVersion": pod.ResourceVersion,
-				"labels": map[string]any{rollout.RequestLabel: nil}, "annotations": map[string]any{rollout.RequestTimeAnnotation: nil},
-			}})
-			plan.Requests = append(plan.Requests, daemonset.GateRequest{Node: pod.Spec.NodeName, Pod: ref, Patch: patch})
+			plan.Requests = append(plan.Requests, daemonset.GateRequest{Node: pod.Spec.NodeName, Pod: ref, Patch: method.Withdrawal(pod)})
 		}
 	}
 	return plan
