@@ -17,7 +17,8 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/explain"
-	"github.com/daemonplan/daemonplan/placement"
+	"github.com/daemonplan/daemonplan/rollout"
+	"github.com/daemonplan/daemonplan/rollout/policy"
 )
 
 // textConstant is an exported constant that users see as text, such as a daemonset.Reason.
@@ -28,25 +29,27 @@ type textConstant struct {
 }
 
 // TestReasons checks the constants that users see. A user who searches for the text must find the constant and its
-// comment. Each text has one meaning in the whole module, and a golden file shows it.
+// comment. Each text has one meaning in the whole module, and a golden file shows it. The tables of package explain
+// have one row for each reason, code and phase, and no other rows.
 func TestReasons(t *testing.T) {
 	explained := goldenText(t, "daemonset/explain/testdata", "daemonset/explain/testdata/blame")
 	other := goldenText(t, "daemonset/status/testdata", "daemonset/status/testdata/diagnosis", "daemonset/steer/testdata",
 		"daemonset/explain/testdata/methods", "daemonset/explain/testdata/blame", "examples/dsplan/testdata/golden")
 	count := map[string]int{"Reason": 0, "Code": 0, "Phase": 0, "Activity": 0, "Cause": 0, "Effect": 0} // by type
 	reasons := map[string]string{}
-	for _, s := range load(t, root, "./placement", "./rollout", "./daemonset/...") {
+	words := map[string][]string{} // by type
+	for _, s := range load(t, root, "./placement", "./rollout/...", "./daemonset/...") {
 		for _, c := range textConstants(s) {
 			if _, ok := count[c.typeName]; !ok {
 				continue
 			}
 			count[c.typeName]++
+			words[c.typeName] = append(words[c.typeName], c.value)
 			require.True(t, c.documented, "%s has no comment", c.place)
 			require.Equal(t, c.name, c.value, c.place)
 			golden := other
 			if c.typeName == "Reason" || c.typeName == "Code" {
 				golden = explained
-				requireExplained(t, c)
 				if !c.converted {
 					require.Empty(t, reasons[c.value], "%s has the same text", c.place)
 					reasons[c.value] = c.place
@@ -58,16 +61,34 @@ func TestReasons(t *testing.T) {
 		}
 	}
 	require.NotContains(t, slices.Collect(maps.Values(count)), 0, "%v", count)
+	for _, table := range tables {
+		rows := slices.DeleteFunc(table.entries(t), isHeading)
+		require.ElementsMatch(t, slices.Compact(slices.Sorted(slices.Values(words[table.typeName]))), rows, "A: constants, B: %s", table.file)
+		for _, word := range rows {
+			m, _ := table.meaning(word)
+			require.Regexp(t, `^[A-Z][^{|}]*\.$`, m.Means, word)
+			require.Regexp(t, `^[A-Z][^{|}]*\.$`, m.Next, word)
+		}
+	}
 }
 
-// requireExplained checks that package explain has sentences for either a reason or a code.
-func requireExplained(t *testing.T, c textConstant) {
-	t.Helper()
-	reason, isReason := explain.OfReason(daemonset.Reason(c.value))
-	code, isCode := explain.OfCode(placement.Code(c.value))
-	require.NotEqual(t, isReason, isCode, c.place)
-	require.Regexp(t, `^[A-Z].*\.$`, reason.Means+code.Means, c.place)
-	require.Regexp(t, `^[A-Z].*\.$`, reason.Next+code.Next, c.place)
+// TestTablesNameAnnotations ties the text of the tables to the constants.
+func TestTablesNameAnnotations(t *testing.T) {
+	for reason, annotation := range map[daemonset.Reason]string{
+		daemonset.UnreadableRecord:      daemonset.RecordAnnotation,
+		daemonset.InvalidOrder:          rollout.OrderAnnotation,
+		daemonset.Reason(policy.Paused): policy.PausedAnnotation,
+	} {
+		m, _ := explain.OfReason(reason)
+		require.Regexp(t, "annotation "+annotation+"[ ,]", m.Means+m.Next)
+	}
+}
+
+// TestTablesMarkUpdatedPods requires a placeholder, because these pods are the stable ones during a return from a rejected template.
+func TestTablesMarkUpdatedPods(t *testing.T) {
+	text, err := os.ReadFile(filepath.Join(root, "daemonset/explain/reasons.txt"))
+	require.NoError(t, err)
+	require.Empty(t, regexp.MustCompile(`(?i).*(updated pod|\ban \{updated).*`).FindAllString(string(text), -1), "write {updated} or {an updated}")
 }
 
 func textConstants(s source) []textConstant {
