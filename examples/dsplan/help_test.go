@@ -7,8 +7,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/explain"
+	"github.com/daemonplan/daemonplan/placement"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/daemonplan/daemonplan/examples/dsplan/live"
 )
 
 // TestHelpKnowsEveryWord requires a meaning for each word in the golden files, and for each string such as "NodeDown" in
@@ -53,5 +58,32 @@ func TestHelpKnowsEveryWord(t *testing.T) {
 	}
 	for word, file := range found {
 		assert.Equal(t, 0, dsplan("", "help", word).status, "%s in %s has no meaning in words.txt", word, file)
+	}
+}
+
+func TestHelpShowsEachMeaning(t *testing.T) {
+	for word, want := range map[string]string{
+		"AwaitingAnalysis": `^AwaitingAnalysis: The pods of a stage .* verdict\.\n$`,
+		"Paused":           `^Paused: The pod is outdated.*\nPaused: As a phase: The rollout policy .*\n$`,
+		"Terminating":      `^Terminating: The DaemonSet .*\nTerminating: As the state of a pod: .*\n$`,
+	} {
+		assert.Regexp(t, want, live.WordHelp(word))
+	}
+}
+
+// TestWordsRepeatNoTable allows a reason, code or phase in words.txt only with a meaning in another context.
+func TestWordsRepeatNoTable(t *testing.T) {
+	words, err := os.ReadFile("internal/command/words.txt")
+	require.NoError(t, err)
+	seen := map[string]bool{}
+	for line := range strings.Lines(string(words)) {
+		word, meaning, _ := strings.Cut(line, ": ")
+		assert.False(t, seen[word], "%s has two lines", word)
+		seen[word] = true
+		_, isReason := explain.OfReason(daemonset.Reason(word))
+		_, isCode := explain.OfCode(placement.Code(word))
+		if _, isPhase := explain.OfPhase(word); isReason || isCode || isPhase {
+			assert.Regexp(t, `^(As|In) [^.:]+: `, meaning, "package explain knows %s", word)
+		}
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/daemonplan/daemonplan/placement"
 )
 
-// helpFiles contains a text for each command, and words.txt with the words that package explain does not know.
+// helpFiles contains a text for each command, and words.txt with the meanings that are no reason, code or phase.
 //
 //go:embed help words.txt
 var helpFiles embed.FS
@@ -49,6 +49,13 @@ func WordHelp(word string) string {
 	}
 	if m, ok := explain.OfCode(placement.Code(word)); ok {
 		text.WriteString(word + ": " + m.Means + " " + m.Next + "\n")
+	}
+	if m, ok := explain.OfPhase(word); ok {
+		label := ": "
+		if text.Len() > 0 {
+			label = ": As a phase: "
+		}
+		text.WriteString(word + label + m.Means + " " + m.Next + "\n")
 	}
 	for line := range strings.Lines(readHelp("words.txt")) {
 		if strings.HasPrefix(line, word+": ") {
