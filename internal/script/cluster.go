@@ -79,22 +79,22 @@ func (c *Cluster) changeCommands() map[string]func([]string) error {
 		"selector":  c.changeSelector,
 		"status":    c.changeStatus,
 		"template":  c.changeTemplate,
-		"tolerate":  c.addToleration,
+		"tolerate":  named(c.addToleration),
 		"affinity":  c.addRequiredTerm,
 		"preferred": c.addPreferredTerm,
 		"nodes":     c.addNodes,
-		"node":      c.changeNode,
-		"label":     c.labelNode,
-		"taint":     c.taintNode,
-		"untaint":   c.untaintNode,
-		"pod":       c.addPod,
-		"other":     c.addOtherPod,
+		"node":      c.onNode(changeNode),
+		"label":     c.onNode(labelNode),
+		"taint":     c.onNode(taintNode),
+		"untaint":   c.onNode(untaintNode),
+		"pod":       named(c.addPod),
+		"other":     named(c.addOtherPod),
 		"revision":  c.addRevisions,
-		"annotate":  c.annotate,
+		"annotate":  named(c.annotate),
 		"record":    c.setRecord,
-		"remove":    c.remove,
+		"remove":    named(c.remove),
 		"remember":  c.rememberSuspended,
-		"backoff":   c.addBackoff,
+		"backoff":   named(c.addBackoff),
 		"pending":   c.setPending,
 		"advance":   c.advanceTime,
 	}
@@ -102,12 +102,9 @@ func (c *Cluster) changeCommands() map[string]func([]string) error {
 
 // remove deletes objects: "remove pods p1 p2", "remove nodes a", "remove others db", "remove revisions v1" or
 // "remove daemonset".
-func (c *Cluster) remove(words []string) error {
-	if err := someWords(words); err != nil {
-		return err
-	}
-	objects, names := &c.snapshot.Objects, words[1:]
-	switch words[0] {
+func (c *Cluster) remove(kind string, names []string) error {
+	objects := &c.snapshot.Objects
+	switch kind {
 	case "pods":
 		objects.Pods = without(objects.Pods, names)
 	case "nodes":
@@ -125,7 +122,7 @@ func (c *Cluster) remove(words []string) error {
 	case "daemonset":
 		objects.DaemonSet = nil
 	default:
-		return fmt.Errorf("cannot remove %q", words[0])
+		return fmt.Errorf("cannot remove %q", kind)
 	}
 	return nil
 }

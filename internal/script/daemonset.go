@@ -47,11 +47,8 @@ func (c *Cluster) changeDaemonSet(words []string) error {
 
 // deleting sets the deletion timestamp.
 func (c *Cluster) deleting(object *metav1.ObjectMeta) func(string) error {
-	return func(string) error {
-		now := c.ago(0)
-		object.DeletionTimestamp = &now
-		return nil
-	}
+	now := c.ago(0)
+	return constant(&object.DeletionTimestamp, &now)
 }
 
 // changeSelector sets spec.selector: "selector app=agent,tier=edge" or "selector tier In a,b". The operator can be

@@ -41,71 +41,63 @@ func (c *Cluster) addNodes(words []string) error {
 
 // changeNode edits a node: "node a unschedulable not-ready memory-pressure" or
 // "node a allocatable=cpu:2,memory:4Gi,pods:10". It does not add the taints that Kubernetes adds for conditions.
-func (c *Cluster) changeNode(words []string) error {
-	return c.editNode(words, func(node *corev1.Node, words []string) error {
-		condition := func(name corev1.NodeConditionType, status corev1.ConditionStatus) func(string) error {
-			return func(string) error {
-				conditions := &node.Status.Conditions
-				*conditions = slices.DeleteFunc(*conditions, func(c corev1.NodeCondition) bool { return c.Type == name })
-				*conditions = append(*conditions, corev1.NodeCondition{Type: name, Status: status})
-				return nil
-			}
+func changeNode(node *corev1.Node, words []string) error {
+	condition := func(name corev1.NodeConditionType, status corev1.ConditionStatus) func(string) error {
+		return func(string) error {
+			conditions := &node.Status.Conditions
+			*conditions = slices.DeleteFunc(*conditions, func(c corev1.NodeCondition) bool { return c.Type == name })
+			*conditions = append(*conditions, corev1.NodeCondition{Type: name, Status: status})
+			return nil
 		}
-		return options{
-			"unschedulable":     flag(&node.Spec.Unschedulable),
-			"allocatable":       resources(&node.Status.Allocatable),
-			"memory-pressure":   condition(corev1.NodeMemoryPressure, corev1.ConditionTrue),
-			"disk-pressure":     condition(corev1.NodeDiskPressure, corev1.ConditionTrue),
-			"not-ready":         condition(corev1.NodeReady, corev1.ConditionFalse),
-			"unreachable":       condition(corev1.NodeReady, corev1.ConditionUnknown),
-			"draining":          condition("DrainInProgress", corev1.ConditionTrue),
-			"shutting-down":     condition("GracefulNodeShutdownInProgress", corev1.ConditionTrue),
-			"not-shutting-down": condition("GracefulNodeShutdownInProgress", corev1.ConditionFalse),
-		}.read(words)
-	})
+	}
+	return options{
+		"unschedulable":     constant(&node.Spec.Unschedulable, true),
+		"allocatable":       resources(&node.Status.Allocatable),
+		"memory-pressure":   condition(corev1.NodeMemoryPressure, corev1.ConditionTrue),
+		"disk-pressure":     condition(corev1.NodeDiskPressure, corev1.ConditionTrue),
+		"not-ready":         condition(corev1.NodeReady, corev1.ConditionFalse),
+		"unreachable":       condition(corev1.NodeReady, corev1.ConditionUnknown),
+		"draining":          condition("DrainInProgress", corev1.ConditionTrue),
+		"shutting-down":     condition("GracefulNodeShutdownInProgress", corev1.ConditionTrue),
+		"not-shutting-down": condition("GracefulNodeShutdownInProgress", corev1.ConditionFalse),
+	}.read(words)
 }
 
 // labelNode adds labels: "label a zone=west disk=ssd".
-func (c *Cluster) labelNode(words []string) error {
-	return c.editNode(words, func(node *corev1.Node, words []string) error {
-		labels := pairs(strings.Join(words, ","))
-		maps.Copy(labels, node.Labels)
-		node.Labels = labels
-		return nil
-	})
+func labelNode(node *corev1.Node, words []string) error {
+	labels := pairs(strings.Join(words, ","))
+	maps.Copy(labels, node.Labels)
+	node.Labels = labels
+	return nil
 }
 
-// taintNode adds taints: "taint a dedicated=db:NoSchedule".
-func (c *Cluster) taintNode(words []string) error {
-	return c.editNode(words, func(node *corev1.Node, words []string) error {
-		for _, word := range words {
-			taint, err := readTaint(word)
-			if err != nil {
-				return err
-			}
-			node.Spec.Taints = append(node.Spec.Taints, taint)
+// taintNode adds taints: "taint a dedicated=db:NoSchedule" or "taint a dedicated:NoSchedule".
+func taintNode(node *corev1.Node, words []string) error {
+	for _, word := range words {
+		target, effect, ok := strings.Cut(word, ":")
+		if !ok {
+			return fmt.Errorf("taint %q has no effect", word)
 		}
-		return nil
-	})
+		key, value, _ := strings.Cut(target, "=")
+		node.Spec.Taints = append(node.Spec.Taints, corev1.Taint{Key: key, Value: value, Effect: corev1.TaintEffect(effect)})
+	}
+	return nil
 }
 
 // untaintNode removes all taints: "untaint a".
-func (c *Cluster) untaintNode(words []string) error {
-	return c.editNode(words, func(node *corev1.Node, _ []string) error {
-		node.Spec.Taints = nil
-		return nil
-	})
+func untaintNode(node *corev1.Node, _ []string) error {
+	node.Spec.Taints = nil
+	return nil
 }
 
-// editNode calls edit with the node that the first word names, and the other words.
-func (c *Cluster) editNode(words []string, edit func(*corev1.Node, []string) error) error {
-	if err := someWords(words); err != nil {
-		return err
-	}
-	for _, node := range c.snapshot.Objects.Nodes {
-		if node.Name == words[0] {
-			return edit(node, words[1:])
+// onNode returns a command that edits the node that its first word names.
+func (c *Cluster) onNode(edit func(*corev1.Node, []string) error) func([]string) error {
+	return named(func(name string, words []string) error {
+		for _, node := range c.snapshot.Objects.Nodes {
+			if node.Name == name {
+				return edit(node, words)
+			}
 		}
-	}
-	return fmt.Errorf("no node %q", words[0])
+		return fmt.Errorf("no node %q", name)
+	})
 }

@@ -36,8 +36,9 @@ func text[T ~string](to *T) func(string) error {
 	return func(value string) error { *to = T(value); return nil }
 }
 
-func flag(to *bool) func(string) error {
-	return func(string) error { *to = true; return nil }
+// constant ignores the text, and writes the same value each time.
+func constant[T any](to *T, value T) func(string) error {
+	return func(string) error { *to = value; return nil }
 }
 
 func integer[T ~int | ~int32 | ~int64](to *T) func(string) error {
@@ -104,6 +105,16 @@ func pairs(value string) map[string]string {
 		result[key] = v
 	}
 	return result
+}
+
+// named returns a command that passes its first word separately.
+func named(run func(name string, words []string) error) func([]string) error {
+	return func(words []string) error {
+		if err := someWords(words); err != nil {
+			return err
+		}
+		return run(words[0], words[1:])
+	}
 }
 
 func oneWord(words []string) error {

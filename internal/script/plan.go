@@ -34,12 +34,12 @@ func (c *Cluster) showPlan(words []string) (string, error) {
 	err := options{
 		"only":                   text(&only),
 		"burst":                  integer(&o.Burst),
-		"fit":                    func(string) error { o.Scheduling = &fit.Options{}; return nil },
+		"fit":                    constant(&o.Scheduling, &fit.Options{}),
 		"surge":                  oneOf(&o.Surge, map[string]daemonset.SurgePolicy{"with-room": daemonset.SurgeIfFits, "or-replace": daemonset.SurgeOrReplace}),
 		"profile":                oneOf(&o.EmulatedVersion, map[string]rollout.EmulatedVersion{"v1.27": rollout.Kubernetes127, "v1.12": rollout.Kubernetes112}),
-		"comparison-tolerations": flag(&o.Placement.ComparisonTolerations),
+		"comparison-tolerations": constant(&o.Placement.ComparisonTolerations, true),
 		"omit-toleration":        func(key string) error { o.Placement.OmitTolerations = []string{key}; return nil },
-		"annotated":              func(string) error { o.Policy = policy.FromAnnotation(policy.Annotation); return nil },
+		"annotated":              constant(&o.Policy, policy.FromAnnotation(policy.Annotation)),
 		"policy": func(value string) error {
 			o.Policy = func(ds *appsv1.DaemonSet) (rollout.Policy, error) {
 				ds = ds.DeepCopy()

@@ -33,18 +33,12 @@ const defaultAge = time.Hour
 //	unready=10s       running but not ready for ten seconds; the default is one hour
 //	failed, succeeded, unknown
 //	terminating       has a deletion timestamp; can follow any state
-func (c *Cluster) addPod(words []string) error {
-	if err := someWords(words); err != nil {
-		return err
-	}
+func (c *Cluster) addPod(name string, words []string) error {
 	template := c.snapshot.Objects.DaemonSet.Spec.Template.DeepCopy()
-	owners, err := ownerReferences("")
-	if err != nil {
-		return err
-	}
+	owners, _ := ownerReferences("") // the default is valid
 	pod := &corev1.Pod{
 		ObjectMeta: metav1.ObjectMeta{
-			Namespace: namespace, Name: words[0], UID: uidOf(words[0]), Labels: template.Labels,
+			Namespace: namespace, Name: name, UID: uidOf(name), Labels: template.Labels,
 			CreationTimestamp: c.ago(defaultAge), OwnerReferences: owners,
 		},
 		Spec:   corev1.PodSpec{Containers: template.Spec.Containers, HostNetwork: template.Spec.HostNetwork},
@@ -72,7 +66,7 @@ func (c *Cluster) addPod(words []string) error {
 		"generation": func(value string) error { pod.Labels["pod-template-generation"] = value; return nil },
 		"namespace":  text(&pod.Namespace),
 	})
-	return o.read(words[1:])
+	return o.read(words)
 }
 
 func (c *Cluster) podStates(pod *corev1.Pod) options {
@@ -90,19 +84,16 @@ func (c *Cluster) podStates(pod *corev1.Pod) options {
 			return nil
 		}
 	}
-	status := func(status corev1.PodStatus) func(string) error {
-		return func(string) error { pod.Status = status; return nil }
-	}
 	return options{
 		"available": ready(corev1.ConditionTrue),
 		"ready":     ready(corev1.ConditionTrue),
 		"unready":   ready(corev1.ConditionFalse),
-		"ready-undated": status(corev1.PodStatus{Phase: corev1.PodRunning, Conditions: []corev1.PodCondition{
+		"ready-undated": constant(&pod.Status, corev1.PodStatus{Phase: corev1.PodRunning, Conditions: []corev1.PodCondition{
 			{Type: corev1.PodReady, Status: corev1.ConditionTrue},
 		}}),
-		"failed":    status(corev1.PodStatus{Phase: corev1.PodFailed}),
-		"succeeded": status(corev1.PodStatus{Phase: corev1.PodSucceeded}),
-		"unknown":   status(corev1.PodStatus{Phase: corev1.PodUnknown}),
+		"failed":    constant(&pod.Status, corev1.PodStatus{Phase: corev1.PodFailed}),
+		"succeeded": constant(&pod.Status, corev1.PodStatus{Phase: corev1.PodSucceeded}),
+		"unknown":   constant(&pod.Status, corev1.PodStatus{Phase: corev1.PodUnknown}),
 	}
 }
 
@@ -170,12 +161,9 @@ func ownerReferences(owner string) ([]metav1.OwnerReference, error) {
 //	requests=R:Q,… requests of the container
 //	host-port=N    host port of the container
 //	ended          has succeeded
-func (c *Cluster) addOtherPod(words []string) error {
-	if err := someWords(words); err != nil {
-		return err
-	}
+func (c *Cluster) addOtherPod(name string, words []string) error {
 	pod := &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "other", Name: words[0], UID: uidOf(words[0])},
+		ObjectMeta: metav1.ObjectMeta{Namespace: "other", Name: name, UID: uidOf(name)},
 		Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "main", Image: "other"}}},
 		Status:     corev1.PodStatus{Phase: corev1.PodRunning},
 	}
@@ -184,6 +172,6 @@ func (c *Cluster) addOtherPod(words []string) error {
 		"node":      text(&pod.Spec.NodeName),
 		"requests":  resources(&pod.Spec.Containers[0].Resources.Requests),
 		"host-port": hostPort(&pod.Spec),
-		"ended":     func(string) error { pod.Status.Phase = corev1.PodSucceeded; return nil },
-	}.read(words[1:])
+		"ended":     constant(&pod.Status.Phase, corev1.PodSucceeded),
+	}.read(words)
 }

@@ -10,11 +10,8 @@ import (
 )
 
 // annotate sets an annotation of the DaemonSet with the prefix daemonplan.dev: "annotate rollout-policy partition: 2".
-func (c *Cluster) annotate(words []string) error {
-	if err := someWords(words); err != nil {
-		return err
-	}
-	metav1.SetMetaDataAnnotation(&c.snapshot.Objects.DaemonSet.ObjectMeta, "daemonplan.dev/"+words[0], strings.Join(words[1:], " "))
+func (c *Cluster) annotate(name string, words []string) error {
+	metav1.SetMetaDataAnnotation(&c.snapshot.Objects.DaemonSet.ObjectMeta, "daemonplan.dev/"+name, strings.Join(words, " "))
 	return nil
 }
 

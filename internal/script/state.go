@@ -5,8 +5,6 @@ import (
 	"strings"
 	"time"
 
-	"k8s.io/apimachinery/pkg/types"
-
 	"github.com/daemonplan/daemonplan/backoff"
 	"github.com/daemonplan/daemonplan/expectations"
 )
@@ -14,21 +12,18 @@ import (
 // addBackoff adds the backoff of a failed pod: "backoff a delay=4s ago=3s" means that the delay began three seconds ago.
 // The default values are 1s and 0s. Options: "generation=2" sets the observed generation, which is 1 otherwise, and
 // "create" delays the creation of a pod instead. A second entry of a node replaces the first.
-func (c *Cluster) addBackoff(words []string) error {
-	if err := someWords(words); err != nil {
-		return err
-	}
+func (c *Cluster) addBackoff(node string, words []string) error {
 	ago := time.Duration(0)
 	entry := backoff.Entry{
-		Key:   backoff.Key{Owner: daemonSetUID, Generation: 1, Node: words[0]},
+		Key:   backoff.Key{Owner: daemonSetUID, Generation: 1, Node: node},
 		Delay: backoff.DefaultInitial,
 	}
 	err := options{
 		"delay":      duration(&entry.Delay),
 		"ago":        duration(&ago),
 		"generation": integer(&entry.Key.Generation),
-		"create":     flag(&entry.Key.Create),
-	}.read(words[1:])
+		"create":     constant(&entry.Key.Create, true),
+	}.read(words)
 	entry.Since = c.snapshot.Now.Add(-ago)
 	entries := &c.snapshot.Backoff
 	*entries = slices.DeleteFunc(*entries, func(e backoff.Entry) bool { return e.Key == entry.Key })
@@ -47,7 +42,7 @@ func (c *Cluster) setPending(words []string) error {
 			for name := range strings.SplitSeq(value, ",") {
 				pending.Deletes = append(pending.Deletes, uidOf(name))
 			}
-			slices.SortFunc(pending.Deletes, func(a, b types.UID) int { return strings.Compare(string(a), string(b)) })
+			slices.Sort(pending.Deletes)
 			return nil
 		},
 		"deadline": duration(&deadline),

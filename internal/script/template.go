@@ -2,7 +2,6 @@ package script
 
 import (
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -24,7 +23,7 @@ func (c *Cluster) changeTemplate(words []string) error {
 		"node-name":     text(&template.Spec.NodeName),
 		"node-selector": func(value string) error { template.Spec.NodeSelector = pairs(value); return nil },
 		"labels":        func(value string) error { template.Labels = pairs(value); return nil },
-		"host-network":  flag(&template.Spec.HostNetwork),
+		"host-network":  constant(&template.Spec.HostNetwork, true),
 		"host-port":     hostPort(&template.Spec),
 		"requests":      resources(&template.Spec.Containers[0].Resources.Requests),
 	}.read(words)
@@ -33,11 +32,8 @@ func (c *Cluster) changeTemplate(words []string) error {
 // addToleration adds a toleration to the template. "tolerate dedicated=db:NoSchedule" has the operator Equal. The
 // operator Exists has three forms: "tolerate dedicated:NoSchedule", "tolerate dedicated" for all effects, and
 // "tolerate *" for all taints. Options: operator=Gt sets another operator, and seconds=60 sets tolerationSeconds.
-func (c *Cluster) addToleration(words []string) error {
-	if err := someWords(words); err != nil {
-		return err
-	}
-	target, effect, _ := strings.Cut(words[0], ":")
+func (c *Cluster) addToleration(taint string, words []string) error {
+	target, effect, _ := strings.Cut(taint, ":")
 	key, value, equal := strings.Cut(target, "=")
 	t := corev1.Toleration{Key: strings.TrimSuffix(key, "*"), Value: value, Effect: corev1.TaintEffect(effect)}
 	if !equal {
@@ -46,7 +42,7 @@ func (c *Cluster) addToleration(words []string) error {
 	err := options{
 		"operator": text(&t.Operator),
 		"seconds":  pointer(&t.TolerationSeconds, integer[int64]),
-	}.read(words[1:])
+	}.read(words)
 	spec := &c.snapshot.Objects.DaemonSet.Spec.Template.Spec
 	spec.Tolerations = append(spec.Tolerations, t)
 	return err
@@ -109,14 +105,4 @@ func readTerm(words []string) (corev1.NodeSelectorTerm, error) {
 		}
 	}
 	return term, nil
-}
-
-// readTaint reads "key=value:Effect" or "key:Effect".
-func readTaint(word string) (corev1.Taint, error) {
-	target, effect, ok := strings.Cut(word, ":")
-	if !ok {
-		return corev1.Taint{}, fmt.Errorf("taint %q has no effect", word)
-	}
-	key, value, _ := strings.Cut(target, "=")
-	return corev1.Taint{Key: key, Value: value, Effect: corev1.TaintEffect(effect)}, nil
 }
