@@ -1,6 +1,7 @@
 package simulate
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"time"
@@ -95,57 +96,40 @@ func DefaultModel() Model {
 func (m Model) check() error {
 	const century = 100 * 365 * 24 * time.Hour
 	longest := century / time.Duration(max(m.SlowFactor, 1))
-	for _, d := range []struct {
-		field string
-		value time.Duration
-	}{
-		{"bind", m.Bind},
-		{"start.min", m.Start.Min},
-		{"start.max", m.Start.Max},
-		{"stop.min", m.Stop.Min},
-		{"stop.max", m.Stop.Max},
-		{"pull.min", m.Pull.Min},
-		{"pull.max", m.Pull.Max},
-		{"gate", m.Gate},
-		{"verdict", m.Verdict},
-		{"period", m.Period},
-		{"removeAfter", m.RemoveAfter},
-	} {
-		if d.value < 0 || d.value > longest {
-			return fmt.Errorf("simulate: model.%s is %s; want 0 to %s", d.field, d.value, longest)
-		}
-	}
-	for _, r := range []struct {
-		field string
-		value float64
-	}{
-		{"failureRate", m.FailureRate},
-		{"pullFailureRate", m.PullFailureRate},
-		{"stuckRate", m.StuckRate},
-		{"nodeLossRate", m.NodeLossRate},
-		{"nodeNotReadyRate", m.NodeNotReadyRate},
-		{"crashRate", m.CrashRate},
-		{"unreadyRate", m.UnreadyRate},
-		{"slowRate", m.SlowRate},
-	} {
-		if !(r.value >= 0 && r.value <= 1) { // also true for NaN
-			return fmt.Errorf("simulate: model.%s is %v; want 0 to 1", r.field, r.value)
-		}
-	}
-	return m.checkNodeChanges()
-}
-
-func (m Model) checkNodeChanges() error {
-	for _, n := range []struct {
-		field string
-		value int
-	}{{"joins", m.Joins}, {"leaves", m.Leaves}, {"maxRemovals", m.MaxRemovals}} {
-		if n.value < 0 || n.value > MaxNodeChanges {
-			return fmt.Errorf("simulate: model.%s is %d; want 0 to %d", n.field, n.value, MaxNodeChanges)
-		}
-	}
-	if m.RemoveAfter == 0 && (m.Replace || m.MaxRemovals > 0) {
+	err := cmp.Or(
+		checkRange("bind", m.Bind, longest),
+		checkRange("start.min", m.Start.Min, longest),
+		checkRange("start.max", m.Start.Max, longest),
+		checkRange("stop.min", m.Stop.Min, longest),
+		checkRange("stop.max", m.Stop.Max, longest),
+		checkRange("pull.min", m.Pull.Min, longest),
+		checkRange("pull.max", m.Pull.Max, longest),
+		checkRange("gate", m.Gate, longest),
+		checkRange("verdict", m.Verdict, longest),
+		checkRange("period", m.Period, longest),
+		checkRange("removeAfter", m.RemoveAfter, longest),
+		checkRange("failureRate", m.FailureRate, 1),
+		checkRange("pullFailureRate", m.PullFailureRate, 1),
+		checkRange("stuckRate", m.StuckRate, 1),
+		checkRange("nodeLossRate", m.NodeLossRate, 1),
+		checkRange("nodeNotReadyRate", m.NodeNotReadyRate, 1),
+		checkRange("crashRate", m.CrashRate, 1),
+		checkRange("unreadyRate", m.UnreadyRate, 1),
+		checkRange("slowRate", m.SlowRate, 1),
+		checkRange("joins", m.Joins, MaxNodeChanges),
+		checkRange("leaves", m.Leaves, MaxNodeChanges),
+		checkRange("maxRemovals", m.MaxRemovals, MaxNodeChanges),
+	)
+	if err == nil && m.RemoveAfter == 0 && (m.Replace || m.MaxRemovals > 0) {
 		return errors.New("simulate: model.replace and model.maxRemovals need model.removeAfter")
 	}
-	return nil
+	return err
+}
+
+// checkRange returns an error if the value of a field is not between zero and the limit.
+func checkRange[T time.Duration | float64 | int](field string, value, limit T) error {
+	if value >= 0 && value <= limit { // false for NaN
+		return nil
+	}
+	return fmt.Errorf("simulate: model.%s is %v; want 0 to %v", field, value, limit)
 }

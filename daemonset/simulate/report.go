@@ -84,15 +84,8 @@ func (c Capacity) text() string {
 	const maxCauses = 10
 	b := &strings.Builder{}
 	line := func(label, text string) { fmt.Fprintf(b, "%-10s %s\n", label, plain.Printable(text)) }
-	var reached, others []StuckNode
-	for _, n := range c.Stuck {
-		if n.Reached {
-			reached = append(reached, n)
-		} else {
-			others = append(others, n)
-		}
-	}
-	groups := append(inspect.GroupBy(reached, (*StuckNode).text), inspect.GroupBy(others, (*StuckNode).text)...)
+	reachedFirst := func(a, b StuckNode) int { return toInt(b.Reached) - toInt(a.Reached) }
+	groups := inspect.GroupBy(slices.SortedStableFunc(slices.Values(c.Stuck), reachedFirst), (*StuckNode).text)
 	left := len(c.Stuck)
 	for _, group := range groups[:min(len(groups), maxCauses)] {
 		var names []string

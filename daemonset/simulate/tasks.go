@@ -71,7 +71,9 @@ func (s *simulation) resume(p *pod) {
 			s.schedule(collectionTime, p, (*simulation).remove)
 		}
 	case p.terminating():
-		s.scheduleLate(p.obj.DeletionTimestamp.Sub(s.result.Start), p, (*simulation).remove)
+		if at := p.obj.DeletionTimestamp.Sub(s.result.Start); at > -maxDelay {
+			s.schedule(at, p, (*simulation).remove)
+		}
 	case p.finished():
 	case !availableAt.IsZero():
 		s.schedule(availableAt.Sub(s.result.Start), p, (*simulation).becomeAvailable)
@@ -102,13 +104,6 @@ func (s *simulation) resumeStart(p *pod) {
 		s.schedule(0, p, next)
 	case s.isUpdated(p):
 		s.scheduleRemoval(p.node)
-	}
-}
-
-// scheduleLate adds a task unless it is more than maxDelay late.
-func (s *simulation) scheduleLate(at time.Duration, p *pod, do func(*simulation, *pod) bool) {
-	if at > -maxDelay {
-		s.schedule(at, p, do)
 	}
 }
 
