@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
+	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -82,10 +83,7 @@ func (c *Cluster) gapOf(ds *appsv1.DaemonSet) string {
 		}
 	}
 	counts := func(n int32, noun string) string {
-		if n != 1 {
-			noun += "s"
-		}
-		return fmt.Sprintf("the status of %s/%s counts %d %s", ds.Namespace, ds.Name, n, noun)
+		return fmt.Sprintf("the status of %s/%s counts %s", ds.Namespace, ds.Name, plain.Count(int(n), noun))
 	}
 	desired, current := ds.Status.DesiredNumberScheduled, ds.Status.CurrentNumberScheduled
 	switch least := leastPods(ds); {
@@ -127,10 +125,4 @@ func belongsTo(ds *appsv1.DaemonSet) func(metav1.Object) bool {
 	}
 }
 
-func listSome(names []string) string {
-	const most = 5
-	if len(names) > most {
-		return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
-	}
-	return strings.Join(names, ", ")
-}
+func listSome(names []string) string { return plain.List(names, 5) }

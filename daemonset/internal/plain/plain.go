@@ -90,12 +90,15 @@ func Nodes(names []string, limit int) string {
 	if limit == 0 {
 		return text
 	}
-	more := ""
+	return text + " (" + List(names, limit) + ")"
+}
+
+// List returns the first names and the number of the others, such as "a, b and 1 more". A limit below 1 lists all.
+func List(names []string, limit int) string {
 	if limit > 0 && len(names) > limit {
-		more = fmt.Sprintf(" and %d more", len(names)-limit)
-		names = names[:limit]
+		return fmt.Sprintf("%s and %d more", strings.Join(names[:limit], ", "), len(names)-limit)
 	}
-	return text + " (" + strings.Join(names, ", ") + more + ")"
+	return strings.Join(names, ", ")
 }
 
 // Time returns a time in UTC and RFC 3339. The zero time is "an unknown time".
