@@ -7,9 +7,9 @@ import (
 
 // documents splits a file into YAML documents and JSON objects. A file can contain both. The marker "---" starts a document
 // even if the document is empty. Comments before the first "---" or after "..." are no documents.
-func documents(src source, file []byte) iter.Seq[part] {
+func documents(name string, implied header, file []byte) iter.Seq[part] {
 	return func(yield func(part) bool) {
-		place, counted := position{File: src.name, Line: 1}, 0
+		place, counted := position{File: name, Line: 1}, 0
 		for offset, text := range segments(file) {
 			if contentStart(text) == len(text) && startsDocument(text) {
 				place.Document++
@@ -18,7 +18,7 @@ func documents(src source, file []byte) iter.Seq[part] {
 				size := documentSize(text)
 				place.Document++
 				place.Line += countLines(file[counted:offset])
-				if !yield(part{text: text[:size], place: place, implied: src.implied}) {
+				if !yield(part{text: text[:size], place: place, implied: implied}) {
 					return
 				}
 				counted, offset, text = offset, offset+size, text[size:]

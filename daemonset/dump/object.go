@@ -45,28 +45,19 @@ type entry struct {
 	text         []byte // the JSON of a DaemonSet, or of another object that a person may have typed; otherwise nil
 }
 
-// value decodes a JSON document: an object, a list or an array.
+// value decodes a JSON document or an item of a list: an object, a list or an array.
 func (d *decoder) value(p part) content {
 	if isNull(p.text) {
 		return content{}
 	}
-	h, err := readHeader(p.text, p.implied)
-	if err != nil {
+	switch h, err := readHeader(p.text, p.implied); {
+	case err == nil:
+		return d.objectOrList(p, h)
+	case p.place.Item != "": // an invalid item does not affect the others
+		return content{invalid: []*objectError{{Place: p.place, Err: err}}}
+	default:
 		return content{err: err}
 	}
-	return d.objectOrList(p, h)
-}
-
-// item decodes an item of a list. An invalid item does not affect the others.
-func (d *decoder) item(p part) content {
-	if isNull(p.text) {
-		return content{}
-	}
-	h, err := readHeader(p.text, p.implied)
-	if err != nil {
-		return content{invalid: []*objectError{{Place: p.place, Err: err}}}
-	}
-	return d.objectOrList(p, h)
 }
 
 func (d *decoder) objectOrList(p part, h header) content {
@@ -86,7 +77,7 @@ func (d *decoder) objectOrList(p part, h header) content {
 	if bytes.IndexByte(p.text, '\n') < 0 { // converted from YAML, or the line does not help
 		p.place.Line = 0
 	}
-	return decodeAll(p.items(elements(h.items), implied), d.item)
+	return decodeAll(p.items(elements(h.items), implied), d.value)
 }
 
 // object decodes an object of a kind that plans need.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"iter"
 	"runtime"
+	"strings"
 	"sync"
 	"sync/atomic"
 )
@@ -15,26 +16,18 @@ type part struct {
 	implied header // for objects without a kind
 }
 
-// item returns the part for an item of the list p.
-func (p part) item(index int, text []byte, implied header) part {
-	place := p.place
-	if place.Item != "" {
-		place.Item += "."
-	}
-	place.Item += fmt.Sprintf("items[%d]", index)
-	return part{text: text, place: place, implied: implied}
-}
-
 // items returns the parts for items of the list p. They must be slices of its text, in order.
 func (p part) items(items iter.Seq2[int, []byte], implied header) iter.Seq[part] {
 	return func(yield func(part) bool) {
-		counted := 0
+		counted, list := 0, strings.TrimPrefix(p.place.Item+".items", ".")
 		for i, text := range items {
 			if p.place.Line > 0 {
 				p.place.Line += countLines(p.text[counted:offsetIn(p.text, text)])
 				counted = offsetIn(p.text, text)
 			}
-			if !yield(p.item(i, text, implied)) {
+			place := p.place
+			place.Item = fmt.Sprintf("%s[%d]", list, i)
+			if !yield(part{text: text, place: place, implied: implied}) {
 				return
 			}
 		}

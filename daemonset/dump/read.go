@@ -12,12 +12,6 @@ import (
 	"github.com/daemonplan/daemonplan/internal/yamltext"
 )
 
-// source describes a file.
-type source struct {
-	name    string // for messages
-	implied header // of objects without a kind; zero if the name of the file implies none
-}
-
 // maxTyped is the size of the largest file that a person may have typed.
 const maxTyped = 1 << 20
 
@@ -27,14 +21,15 @@ type decoder struct {
 	specs      specs
 }
 
-// decodeText returns the objects of a YAML or JSON text. It may overwrite the text.
-func decodeText(src source, text []byte) content {
+// decodeText returns the objects of a YAML or JSON text. It may overwrite the text. The name is for messages, and
+// implied is the header of objects without a kind.
+func decodeText(name string, implied header, text []byte) content {
 	clean, err := removeMessages(yamltext.Normalize(text))
 	if err != nil {
-		return content{err: fmt.Errorf("%s: %w", src.name, err)}
+		return content{err: fmt.Errorf("%s: %w", name, err)}
 	}
 	d := &decoder{mayBeTyped: len(clean.text) <= maxTyped}
-	found := decodeAll(documents(src, clean.text), func(p part) content {
+	found := decodeAll(documents(name, implied, clean.text), func(p part) content {
 		found := d.document(p)
 		if found.err != nil {
 			found.err = fmt.Errorf("document %d: %w", p.place.Document, found.err)
@@ -42,11 +37,11 @@ func decodeText(src source, text []byte) content {
 		return found
 	})
 	if found.err != nil {
-		return content{err: fmt.Errorf("%s: %w", src.name, found.err)}
+		return content{err: fmt.Errorf("%s: %w", name, found.err)}
 	}
 	found.notes = append(clean.notes, found.notes...)
 	for i, note := range found.notes {
-		found.notes[i] = src.name + ": " + note
+		found.notes[i] = name + ": " + note
 	}
 	return found
 }

@@ -63,7 +63,7 @@ func (d *decoder) yamlList(p part, list listParts) content {
 			if item.text, err = unwrapItem(item.text); err != nil {
 				return content{err: err}
 			}
-			return d.item(item)
+			return d.value(item)
 		})
 		if found.err != nil {
 			found.err = fmt.Errorf("%s: %w", item.place.Item, found.err)
