@@ -59,9 +59,7 @@ func fixturesIn(folder string) ([]string, error) {
 func goldenFixture(t *testing.T, file string, o daemonset.Options) {
 	t.Helper()
 	fixture, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatalf("plantest: %v", err)
-	}
+	must(t, err)
 	cluster := loadCluster(t, file)
 	var plans []daemonset.Plan
 	for _, ds := range cluster.DaemonSets() {

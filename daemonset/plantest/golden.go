@@ -21,6 +21,14 @@ type T interface {
 	Fatalf(format string, args ...any)
 }
 
+// must ends the test if there is an error.
+func must(t T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatalf("plantest: %v", err)
+	}
+}
+
 // Golden compares a plan, as [daemonset.Describe] returns it, with a file. If they differ, the test fails and
 // prints the lines of the file with "-" and those of the plan with "+".
 //
@@ -64,9 +72,7 @@ func (r result) check(t T, file string) {
 		t.Fatalf("plantest: %v", err)
 	case !missing && diff == "":
 	case updating():
-		if err := write(file, r.content()); err != nil {
-			t.Fatalf("plantest: %v", err)
-		}
+		must(t, write(file, r.content()))
 		t.Logf("wrote %s", file)
 	case missing:
 		t.Fatalf("plantest: %s does not exist; UPDATE_GOLDEN=1 writes it", file)
@@ -121,9 +127,7 @@ func (d *lineDiff) Report(result cmp.Result) {
 func Compute(t T, s daemonset.Snapshot) daemonset.Plan {
 	t.Helper()
 	plan, err := daemonset.Compute(s, daemonset.Options{})
-	if err != nil {
-		t.Fatalf("plantest: %v", err)
-	}
+	must(t, err)
 	rememberObjects(s.Objects)
 	return plan
 }

@@ -24,12 +24,8 @@ func Load(tb testing.TB, paths ...string) daemonset.Snapshot {
 func loadCluster(tb testing.TB, paths ...string) *dump.Cluster {
 	tb.Helper()
 	cluster, err := dump.Load(paths...)
-	if err != nil {
-		tb.Fatalf("plantest: %v", err)
-	}
-	if err := cluster.Typos(); err != nil {
-		tb.Fatalf("plantest: %v", err)
-	}
+	must(tb, err)
+	must(tb, cluster.Typos())
 	notes, _ := cluster.Check(cluster.DaemonSets()...) // Snapshot returns the same error
 	for _, note := range append(notes, cluster.Notes()...) {
 		tb.Logf("plantest: %v: %s", paths, note)
@@ -40,9 +36,7 @@ func loadCluster(tb testing.TB, paths ...string) *dump.Cluster {
 func snapshotOf(tb testing.TB, cluster *dump.Cluster, name string) daemonset.Snapshot {
 	tb.Helper()
 	s, err := cluster.Snapshot(name)
-	if err != nil {
-		tb.Fatalf("plantest: %v", err)
-	}
+	must(tb, err)
 	rememberObjects(s.Objects)
 	if s.Now.IsZero() {
 		s.Now = Now()
