@@ -60,15 +60,6 @@ func (s *Server) readChanges() []fake.Event {
 	return s.changes
 }
 
-func versionOf(change fake.Event) uint64 {
-	object := change.New
-	if object == nil {
-		object = change.Old
-	}
-	version, _ := strconv.ParseUint(object.GetResourceVersion(), 10, 64) // the simulated cluster uses numbers
-	return version
-}
-
 // list answers a list or watch request.
 func list[T fake.Object](s *Server, w http.ResponseWriter, r *http.Request, kind string) {
 	switch {
@@ -97,7 +88,8 @@ func stream[T fake.Object](s *Server, w http.ResponseWriter, r *http.Request, ki
 			case change.Old == nil:
 				event = watch.Added
 			}
-			if shared, ok := object.(T); ok && versionOf(change) > after {
+			version, _ := strconv.ParseUint(object.GetResourceVersion(), 10, 64) // the simulated cluster uses numbers
+			if shared, ok := object.(T); ok && version > after {
 				_ = encoder.Encode(map[string]any{"type": event, "object": withKind(shared.DeepCopyObject(), kind, nil)})
 			}
 		}
