@@ -8,6 +8,7 @@ import (
 	"github.com/daemonplan/daemonplan/placement"
 	corev1 "k8s.io/api/core/v1"
 	resourcev1 "k8s.io/api/resource/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/informers"
 	"k8s.io/client-go/kubernetes/fake"
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
@@ -29,13 +30,8 @@ import (
 // features.
 type Filters struct {
 	informers informers.SharedInformerFactory
-	plugins   []plugin
+	plugins   map[string]fwk.FilterPlugin // by the reason that they give
 	used      *usedClaims
-}
-
-type plugin struct {
-	name   string
-	filter fwk.FilterPlugin
 }
 
 // Claims contains persistent volume claims with their volumes.
@@ -77,29 +73,19 @@ func (d devices) DeviceClassResolver() fwk.DeviceClassResolver { return d.classe
 
 // NewFilters returns filters that need no scheduler.
 func NewFilters(ctx context.Context) (*Filters, error) {
-	f := &Filters{informers: informers.NewSharedInformerFactory(fake.NewClientset(), 0), used: &usedClaims{}}
+	f := &Filters{informers: informers.NewSharedInformerFactory(fake.NewClientset(), 0), plugins: map[string]fwk.FilterPlugin{}, used: &usedClaims{}}
 	h := handle{informers: f.informers, used: f.used}
-	disks, err := volumerestrictions.New(ctx, nil, h, feature.Features{})
-	if err != nil {
-		return nil, err
-	}
-	taints, err := tainttoleration.New(ctx, nil, h, feature.Features{})
-	if err != nil {
-		return nil, err
-	}
-	zones, err := volumezone.New(ctx, nil, h, feature.Features{})
-	if err != nil {
-		return nil, err
-	}
-	declared, err := nodedeclaredfeatures.New(ctx, nil, h, feature.Features{EnableNodeDeclaredFeatures: true})
-	if err != nil {
-		return nil, err
-	}
-	f.plugins = []plugin{
-		{string(placement.NodeFeatureMissing), declared.(fwk.FilterPlugin)},
-		{"Taint", taints.(fwk.FilterPlugin)},
-		{"VolumeConflict", disks.(fwk.FilterPlugin)},
-		{"VolumeZone", zones.(fwk.FilterPlugin)},
+	for name, newFilter := range map[string]func(context.Context, runtime.Object, fwk.Handle, feature.Features) (fwk.Plugin, error){
+		string(placement.NodeFeatureMissing): nodedeclaredfeatures.New,
+		"Taint":                              tainttoleration.New,
+		"VolumeConflict":                     volumerestrictions.New,
+		"VolumeZone":                         volumezone.New,
+	} {
+		filter, err := newFilter(ctx, nil, h, feature.Features{EnableNodeDeclaredFeatures: true})
+		if err != nil {
+			return nil, err
+		}
+		f.plugins[name] = filter.(fwk.FilterPlugin)
 	}
 	return f, nil
 }
@@ -177,13 +163,13 @@ func (f *Filters) run(ctx context.Context, pod *corev1.Pod, info *framework.Node
 	if err == nil && !matches || err != nil {
 		found = append(found, "NodeAffinity")
 	}
-	for _, p := range f.plugins {
-		rejected, err := rejects(ctx, p.filter, pod, info)
+	for name, filter := range f.plugins {
+		rejected, err := rejects(ctx, filter, pod, info)
 		if err != nil {
-			return nil, fmt.Errorf("%s: %w", p.name, err)
+			return nil, fmt.Errorf("%s: %w", name, err)
 		}
 		if rejected {
-			found = append(found, p.name)
+			found = append(found, name)
 		}
 	}
 	slices.Sort(found)

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"slices"
 
-	"github.com/daemonplan/daemonplan/backoff"
 	"github.com/daemonplan/daemonplan/daemonset"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -31,42 +30,26 @@ func length(s daemonset.Snapshot) int {
 }
 
 func shrinkLists(s daemonset.Snapshot, differs func(daemonset.Snapshot) bool) daemonset.Snapshot {
-	s.Objects.Pods = shrinkList(s.Objects.Pods, func(pods []*corev1.Pod) bool {
-		t := s
-		t.Objects.Pods = pods
-		return differs(t)
-	})
-	s.Objects.Nodes = shrinkList(s.Objects.Nodes, func(nodes []*corev1.Node) bool {
-		t := s
-		t.Objects.Nodes = nodes
-		return differs(t)
-	})
-	s.Objects.Revisions = shrinkList(s.Objects.Revisions, func(revisions []*appsv1.ControllerRevision) bool {
-		t := s
-		t.Objects.Revisions = revisions
-		return differs(t)
-	})
-	s.Backoff = shrinkList(s.Backoff, func(entries backoff.Entries) bool {
-		t := s
-		t.Backoff = entries
-		return differs(t)
-	})
+	stillDiffers := func() bool { return differs(s) }
+	shrinkList(&s.Objects.Pods, stillDiffers)
+	shrinkList(&s.Objects.Nodes, stillDiffers)
+	shrinkList(&s.Objects.Revisions, stillDiffers)
+	shrinkList(&s.Backoff, stillDiffers)
 	return s
 }
 
 // shrinkList tries to remove half of a list, then quarters, and finally single elements.
-func shrinkList[S ~[]E, E any](list S, differs func(S) bool) S {
-	for size := (len(list) + 1) / 2; size > 0; size /= 2 {
-		for at := 0; at < len(list); {
-			rest := slices.Delete(slices.Clone(list), at, min(at+size, len(list)))
-			if differs(rest) {
-				list = rest
-			} else {
+func shrinkList[S ~[]E, E any](list *S, differs func() bool) {
+	for size := (len(*list) + 1) / 2; size > 0; size /= 2 {
+		for at := 0; at < len(*list); {
+			before := *list
+			*list = slices.Delete(slices.Clone(before), at, min(at+size, len(before)))
+			if !differs() {
+				*list = before
 				at += size
 			}
 		}
 	}
-	return list
 }
 
 // shrinkObjects removes fields of the DaemonSet and the nodes.
