@@ -2,11 +2,7 @@ package controlplane
 
 import (
 	"context"
-	"crypto/ecdsa"
-	"crypto/elliptic"
 	"crypto/rand"
-	"crypto/x509"
-	"encoding/pem"
 	"errors"
 	"fmt"
 	"net"
@@ -18,6 +14,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 	"k8s.io/client-go/util/cert"
+	"k8s.io/client-go/util/keyutil"
 )
 
 // User is a user of the API server.
@@ -61,11 +58,7 @@ func (p *Plane) writeSecrets(users []User) error {
 	if err != nil {
 		return err
 	}
-	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		return err
-	}
-	der, err := x509.MarshalECPrivateKey(key)
+	key, err := keyutil.MakeEllipticPrivateKeyPEM()
 	if err != nil {
 		return err
 	}
@@ -78,7 +71,7 @@ func (p *Plane) writeSecrets(users []User) error {
 	return errors.Join(
 		p.write("apiserver.crt", string(certificate)),
 		p.write("apiserver.key", string(certificateKey)),
-		p.write("sa.key", string(pem.EncodeToMemory(&pem.Block{Type: "EC PRIVATE KEY", Bytes: der}))),
+		p.write("sa.key", string(key)),
 		p.write("tokens.csv", tokens.String()),
 	)
 }
