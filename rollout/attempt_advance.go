@@ -113,7 +113,7 @@ func without(set, removed []Digest) []Digest {
 func digestsOf(nodes []*policyResult) []Digest {
 	var set []Digest
 	for _, n := range nodes {
-		set = append(set, n.digest)
+		set = append(set, DigestOf(n.name))
 	}
 	return sortedSet(set)
 }

@@ -11,16 +11,6 @@ type answers struct {
 	candidacy  candidacy  // whether the open stage has chosen the node, or can choose it; attempt_choice.go
 	entries    entries    // what the record must remember about the node; attempt_entries.go
 	details    details
-
-	// Totals do not count these fields.
-	name           string
-	digest         Digest
-	pool           Digest    // see observed.pool
-	why            Reason    // the node is left out, needs help or fails
-	downSince      time.Time // zero if the node is ready
-	recheck        time.Time // when an answer changes by itself; zero means never
-	heldBeforeTurn bool
-	merits         merits
 }
 
 // applyAttempt changes what a node needs to what the attempt allows there. The result contains the terms of the policy already.
@@ -31,7 +21,7 @@ func (in *Input) applyAttempt(n *Node, u *NodeUpdate, result *policyResult) {
 	s.part = s.findPart()
 
 	result.eligible = s.Eligible || s.part == reachedPart
-	s.answer(&result.answers)
+	s.answer(result)
 	s.limitSteps(u)
 	result.terms = s.finalTerms()
 	result.progress = s.countProgress(u, result)
@@ -47,18 +37,16 @@ type weighed struct {
 }
 
 // answer asks each question. A question reads only the earlier answers that it gets as arguments.
-func (s *weighed) answer(a *answers) {
+func (s *weighed) answer(r *policyResult) {
+	a := &r.answers
 	a.completion, a.evidence, a.candidacy = s.completion(), s.evidence, s.candidacy()
 	a.standing = s.standing(a.completion)
 	a.entries = s.entries(a)
 	a.details = s.details(a)
 
-	a.name, a.digest, a.pool, a.why = s.Name, s.digest, s.pool(), s.reasonToReport(a)
-	a.heldBeforeTurn, a.merits = s.isHeld() && !s.hasTurn(), s.merits()
-	if s.outage != nil {
-		a.downSince = s.outage.LastTransitionTime.Time
-	}
-	a.recheck = s.recheck // last, because each question can set it
+	r.hasAnswers, r.name, r.pool, r.outage = true, s.Name, s.pool(), s.outage
+	r.why, r.heldBeforeTurn, r.merits = s.reasonToReport(a), s.isHeld() && !s.hasTurn(), s.merits()
+	r.recheck = s.recheck // last, because each question can set it
 }
 
 // detail is a statement about a node that one or two rules count. Details can be true together, and with several answers.
@@ -123,30 +111,22 @@ func (s *weighed) details(a *answers) details {
 	}
 }
 
-// answers returns the answers of the node. They are zero without an attempt.
-func (u *NodeUpdate) answers() *answers {
-	if u.policy == nil {
-		return &answers{}
-	}
-	return &u.policy.answers
-}
-
 // Recheck returns when the update changes by itself, because a pod starts or stops counting as broken. Zero means never.
-func (u *NodeUpdate) Recheck() time.Time { return u.answers().recheck }
+func (u *NodeUpdate) Recheck() time.Time { return u.result().recheck }
 
 // HasFailedPull reports whether the pull has had an error about the image for its grace time, or another problem for a deadline.
 // It is false for a tolerated node.
-func (u *NodeUpdate) HasFailedPull() bool { return u.answers().evidence.isAboutPull() }
+func (u *NodeUpdate) HasFailedPull() bool { return u.result().evidence.isAboutPull() }
 
 // IsEarly reports whether a step that the node takes replaces a broken pod before its turn; see Record.Early.
-func (u *NodeUpdate) IsEarly() bool { return u.Limit == LimitEarly || u.answers().heldBeforeTurn }
+func (u *NodeUpdate) IsEarly() bool { return u.Limit == LimitEarly || u.result().heldBeforeTurn }
 
 // IsHeld reports whether the node has a request, or the label of the gate.
-func (u *NodeUpdate) IsHeld() bool { return u.answers().details[isHeld] }
+func (u *NodeUpdate) IsHeld() bool { return u.result().details[isHeld] }
 
 // Analysis returns AnalysisFailed if the updated pod has failed, and AwaitingAnalysis if the open stage needs only its verdict.
 func (u *NodeUpdate) Analysis() Phase {
-	switch a := u.answers(); {
+	switch a := u.result(); {
 	case a.evidence == failedAnalysis:
 		return AnalysisFailed
 	case a.standing.lacksVerdict():

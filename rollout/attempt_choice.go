@@ -121,7 +121,7 @@ const maxPools = 1000
 // pool contains the nodes from which the open stage chooses its number of members. Without Stage.PerLabel, these are all nodes.
 type pool struct {
 	id     Digest // zero without Stage.PerLabel
-	nodes  *counts
+	nodes  counts
 	size   int // how many members it should have
 	chosen int // how many nodes it has chosen, including removed ones
 }
@@ -132,10 +132,10 @@ func (t *Totals) poolsOf(a *Attempt) iter.Seq[pool] {
 		switch stage := a.openStage(); {
 		case !stage.chooses():
 		case stage.PerLabel == "":
-			yield(pool{nodes: &t.nodes, size: stage.size(t.progress.Desired), chosen: len(a.Record.Chosen)})
+			yield(pool{nodes: t.nodes, size: stage.size(t.progress.Desired), chosen: len(a.Record.Chosen)})
 		case len(t.pools) <= maxPools:
 			for _, id := range slices.Sorted(maps.Keys(t.pools)) {
-				if nodes := t.pools[id]; !yield(pool{id, nodes, stage.size(nodes.details[isDesired]), len(a.Record.Pools[id])}) {
+				if nodes := t.pools[id]; !yield(pool{id, *nodes, stage.size(nodes.details[isDesired]), len(a.Record.Pools[id])}) {
 					return
 				}
 			}
@@ -144,25 +144,25 @@ func (t *Totals) poolsOf(a *Attempt) iter.Seq[pool] {
 }
 
 // needed returns how many members the pool must have. It can be smaller than the stage.
-func (p pool) needed() int { return min(p.size, p.nodes.details[isNeeded]) }
+func (p *pool) needed() int { return min(p.size, p.nodes.details[isNeeded]) }
 
 // sickChoicesLeft returns how many more sick nodes the pool can choose. In all, it chooses at most twice its size.
-func (p pool) sickChoicesLeft() int {
+func (p *pool) sickChoicesLeft() int {
 	const largest = 1 << 29 // prevents an overflow
 	return 2*min(p.size, largest) - p.chosen
 }
 
 // choicesLeft returns how many more working nodes the pool can choose. Sick members that still fail do not count, because the
 // update has not harmed them.
-func (p pool) choicesLeft() int { return p.sickChoicesLeft() + p.nodes.standing[sickMember] }
+func (p *pool) choicesLeft() int { return p.sickChoicesLeft() + p.nodes.standing[sickMember] }
 
 // hasOnlySickLeft reports whether the pool has tried enough sick nodes, and has no other node to choose.
-func (p pool) hasOnlySickLeft() bool {
+func (p *pool) hasOnlySickLeft() bool {
 	return p.sickChoicesLeft() <= 0 && p.nodes.details[isSickSpare] > 0 && p.nodes.details[isSickSpare] == p.nodes.spares()
 }
 
 // take returns the first candidates that the pool needs and can choose.
-func (p pool) take(candidates []*policyResult) (taken []*policyResult) {
+func (p *pool) take(candidates []*policyResult) (taken []*policyResult) {
 	for _, n := range candidates {
 		left := p.choicesLeft()
 		if n.isSick() {
@@ -207,10 +207,10 @@ func (a *advance) unshared(leaving []*policyResult) []Digest {
 	}
 	count := map[Digest]int{}
 	for _, n := range a.with(func(n *answers) bool { return n.standing.isMember() }) {
-		count[n.digest]++
+		count[DigestOf(n.name)]++
 	}
 	for _, n := range leaving {
-		count[n.digest]--
+		count[DigestOf(n.name)]--
 	}
 	return slices.DeleteFunc(digestsOf(leaving), func(d Digest) bool { return count[d] > 0 })
 }

@@ -87,11 +87,11 @@ func (a *advance) noteOutage() {
 	if down < max(needed, 1) {
 		return
 	}
-	nodes := a.withEntry(inOutages, joins)
-	slices.SortFunc(nodes, func(x, y *policyResult) int { return x.downSince.Compare(y.downSince) })
+	nodes, downSince := a.withEntry(inOutages, joins), func(n *policyResult) time.Time { return n.outage.LastTransitionTime.Time }
+	slices.SortFunc(nodes, func(x, y *policyResult) int { return downSince(x).Compare(downSince(y)) })
 	for i, last := range nodes[needed-1:] {
-		at := planTime(nodes[i].downSince)
-		if last.downSince.Sub(at) > outageSpread {
+		at := planTime(downSince(nodes[i]))
+		if downSince(last).Sub(at) > outageSpread {
 			continue
 		}
 		outages := append(slices.Clone(a.next.Outages), at)
@@ -114,7 +114,7 @@ func (a *advance) noteUnsteady() {
 	}
 	kept, next := digestsOf(a.withEntry(inUnsteady, stays)), map[Digest]time.Time{}
 	for _, n := range firstByName(a.withEntry(inUnsteady, joining), maxUnsteady-len(kept)) {
-		next[n.digest] = planTime(a.in.Now)
+		next[DigestOf(n.name)] = planTime(a.in.Now)
 	}
 	for _, d := range kept {
 		next[d] = r.Unsteady[d]
@@ -151,7 +151,7 @@ func (a *advance) changeChosen(removed []Digest, added []*policyResult) {
 	}
 	for _, n := range added {
 		if n.pool != 0 {
-			pools[n.pool] = sortedSet(append(pools[n.pool], n.digest))
+			pools[n.pool] = sortedSet(append(pools[n.pool], DigestOf(n.name)))
 		}
 	}
 	r.Chosen, r.Pools = changeSet(r.Chosen, removed, added), pools

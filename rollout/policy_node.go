@@ -1,12 +1,36 @@
 package rollout
 
+import (
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+)
+
 // policyResult is what a policy says about one node.
 type policyResult struct {
 	terms    Terms
+	progress Progress // what the node adds to the Progress of the update
 	eligible bool     // or reached
 	reserved bool     // the node uses the budget only because of Terms.UsesBudget
-	progress Progress // what the node adds to the Progress of the update
-	answers           // zero without an Attempt
+
+	// The other fields are zero without an Attempt.
+	hasAnswers bool
+	answers
+	heldBeforeTurn bool
+	merits         merits
+	name           string
+	pool           Digest                // see observed.pool
+	why            Reason                // the node is left out, needs help or fails
+	outage         *corev1.NodeCondition // nil if the node is ready
+	recheck        time.Time             // when an answer changes by itself; zero means never
+}
+
+// result returns what the policy says about the node. It is zero without a policy.
+func (u *NodeUpdate) result() *policyResult {
+	if u.policy == nil {
+		return &policyResult{}
+	}
+	return u.policy
 }
 
 // applyPolicy changes what a node needs to what the policy allows there.

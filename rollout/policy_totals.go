@@ -29,7 +29,9 @@ type policyBucket struct {
 func (t *Totals) countTerms(u *NodeUpdate, by int) {
 	p := u.policy
 	t.progress.add(&p.progress, by)
-	t.attemptTotals.add(p, by)
+	if p.hasAnswers {
+		t.attemptTotals.add(p, by)
+	}
 	if !p.eligible || p.terms.Exempt {
 		return
 	}
