@@ -213,6 +213,7 @@ func TestDiagnosis(t *testing.T) {
 		{"webhook in a name", []step{noPod, ownerEvent(`FailedCreate: pods "webhook-x" is forbidden: violates PodSecurity`, time.Hour, 0)}, "Stalled CreateRefused (PodSecurity)"},
 		{"limit ratio", []step{noPod, ownerEvent("FailedCreate: cpu max limit to request ratio per Container is 1", time.Hour, 0)}, "Stalled CreateRefused (LimitRange)"},
 		{"default limit", []step{noPod, ownerEvent("FailedCreate: must be less than or equal to cpu limit of 100m", time.Hour, 0)}, "Stalled CreateRefused (LimitRange)"},
+		{"default limit in v1.25", []step{noPod, ownerEvent("FailedCreate: must be less than or equal to cpu limit", time.Hour, 0)}, "Stalled CreateRefused (LimitRange)"},
 		{"namespace selector", []step{noPod, ownerEvent("FailedCreate: conflicts with its namespace node label selector", time.Hour, 0)}, "Stalled CreateRefused (AddedNodeSelector)"},
 		{"crash every 15 minutes", []step{restarted(3, 15*minute, 0, 14*minute), ready}, "Stalled CrashLoop (OOMKilled)"},
 		{"one crash after 15 minutes", []step{restarted(3, 15*minute, 0, minute), ready, oldPod}, "Complete"},

@@ -176,7 +176,7 @@ func refuser(message string) (reason, next string) {
 		{"quota to match these scopes", "ResourceQuota", "Create a ResourceQuota for these scopes in the namespace, or use another priority class."},
 		{" quota", "ResourceQuota", "Raise the quota of the namespace, or set requests and limits that it allows."},
 		{"namespace node label selector", "AddedNodeSelector", "Make the node selector of the pod template agree with that of the namespace."},
-		{" limit of ", "LimitRange", "Set a limit in the pod template. A LimitRange or a webhook adds one that is below the request."},
+		{"must be less than or equal to ", "LimitRange", "Set a limit in the pod template. A LimitRange or a webhook adds one that is below the request."},
 		{" ratio per ", "LimitRange", "Bring the limit as close to the request as the LimitRange of the namespace demands."},
 		{" usage per ", "LimitRange", "Set requests and limits that the LimitRange of the namespace allows."},
 		{` cannot patch resource "pods"`, "Forbidden", "Allow the program to patch pods. Steering needs the role daemonplan-steer-methods."},
