@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/internal/storedtext"
 )
 
 var errNoUpdater = errors.New("the adapter does not implement clusterapi.PodUpdater")
@@ -37,7 +38,7 @@ func (a *applier) sendPatch(ctx context.Context, m methodWrite) Write {
 		w.Outcome = Skipped
 	case w.Verb == UpdatePod && (isImmutable(err) || errors.Is(err, errNoUpdater)):
 		// Package status knows by the first two words that this is no stall.
-		note := truncate("Replacing pod " + w.Ref.Name + " on node " + w.Node + ", because it cannot be patched: " + err.Error())
+		note := truncate(storedtext.ReplacingPod + w.Ref.Name + " on node " + w.Node + ", because it cannot be patched: " + err.Error())
 		a.cfg.API.RecordEvent(ctx, a.plan.DaemonSetRef, daemonset.Event{Type: corev1.EventTypeWarning, Reason: "FailedPatch", Note: note})
 		return a.deletePod(ctx, daemonset.PodDelete{Node: w.Node, Pod: w.Ref})
 	default:

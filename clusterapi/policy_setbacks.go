@@ -14,6 +14,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/internal/pulls"
+	"github.com/daemonplan/daemonplan/internal/storedtext"
 )
 
 // setbackTimeout is how long the Driver remembers a setback that no plan repeats. Expectations last as long.
@@ -111,8 +112,8 @@ func (s *state) reportRefusal(plan *daemonset.Plan) {
 			continue
 		}
 		stalled, canEnd := *plan.Rollout, m.pull != nil && exceedsQuota(b.refusal) && b.at.Sub(b.first) < setbackTimeout
-		// Package status reads the words "refuses to" and the verb.
-		stalled.Stalled, stalled.Message = stalled.Stalled || !canEnd, "The old pod stays, because the API server refuses to "+b.refusal
+		stalled.Next = daemonset.NextStep{}
+		stalled.Stalled, stalled.Message = stalled.Stalled || !canEnd, "The old pod stays, because the API server "+storedtext.RefusesTo+b.refusal
 		if m.pull != nil {
 			stalled.Message += ". " + pulls.Remedy
 		}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/internal/storedtext"
 )
 
 // ErrNotFound means that a DaemonSet does not exist, or that Config.Select excludes it.
@@ -80,10 +81,10 @@ const (
 	RelabelPod      Verb = "relabel pod"
 	CreatePod       Verb = "create pod"
 	DeletePod       Verb = "delete pod"
-	CreatePull      Verb = "create pull pod"
+	CreatePull      Verb = storedtext.CreatePull
 	DeletePull      Verb = "delete pull pod"
-	SetRequest      Verb = "change the request of pod"
-	UpdatePod       Verb = "patch pod"
+	SetRequest      Verb = storedtext.SetRequest
+	UpdatePod       Verb = storedtext.UpdatePod
 	RollBack        Verb = "roll back DaemonSet"
 	UpdateStatus    Verb = "update status"
 )

@@ -3,9 +3,10 @@ package simulate
 import (
 	"cmp"
 	"fmt"
-	"regexp"
+	"slices"
 	"strings"
 
+	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
 )
@@ -74,17 +75,15 @@ func (r *Result) restores() bool {
 	return r.Rollout.IsRejected() && r.Revision.Hash == r.Rollout.Stable
 }
 
-// revisionCommand matches advice to approve, pass, retry or undo a revision. After a simulation, it would change the real cluster.
-var revisionCommand = regexp.MustCompile(`\. [^.]*run: kubectl (annotate --overwrite|label|rollout undo|dsplan abort) .*`)
-
-// nextStep keeps such advice only if the simulation has created, patched and deleted nothing.
+// nextStep leaves out a command about the revision once the simulation has created, patched or deleted something.
+// The command would change the real cluster.
 func nextStep(r Result) string {
-	for _, w := range r.Writes {
-		if w.Verb != "update" {
-			return revisionCommand.ReplaceAllString(r.Rollout.Message, ".")
-		}
+	account := *r.Rollout
+	changed := slices.ContainsFunc(r.Writes, func(w Write) bool { return w.Verb != "update" })
+	if changed && account.Next.Command != "" && account.Next.Action != daemonset.ActionResume {
+		account.SetNext(daemonset.NextStep{})
 	}
-	return r.Rollout.Message
+	return account.Message
 }
 
 // Conclusion returns the lines that [Summary] and [Describe] leave out: the nodes that broke, joined or were removed, and the

@@ -171,3 +171,13 @@ func TestConclusionHasNoCommandForTheRevision(t *testing.T) {
 		assert.Contains(t, simulate.Conclusion(runAudited(t, sixNodes(), o)), want)
 	}
 }
+
+func TestConclusionKeepsWordsOfUsers(t *testing.T) {
+	const message = "The rollout policy is invalid. It says run: kubectl annotate --overwrite x"
+	r := simulate.Result{Writes: []simulate.Write{{Verb: "create"}}, Rollout: &daemonset.Rollout{Message: message}}
+	assert.Contains(t, simulate.Conclusion(r), message+"\n")
+	r.Rollout.SetNext(daemonset.NextStep{Action: daemonset.ActionRetry, Text: "Try:", Command: "kubectl x"})
+	assert.Contains(t, simulate.Conclusion(r), message+"\n")
+	r.Rollout.SetNext(daemonset.NextStep{Action: daemonset.ActionResume, Text: "Resume:", Command: "kubectl y"})
+	assert.Contains(t, simulate.Conclusion(r), message+" Resume: kubectl y\n", "a pause is not about the revision")
+}

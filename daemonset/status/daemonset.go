@@ -2,14 +2,13 @@ package status
 
 import (
 	"cmp"
-	"regexp"
 	"strconv"
 
 	appsv1 "k8s.io/api/apps/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/internal/advice"
 	"github.com/daemonplan/daemonplan/daemonset/internal/condition"
-	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -37,7 +36,7 @@ func FromDaemonSet(ds *appsv1.DaemonSet, completedRollout string) Report {
 	e.incomplete = c.Desired - min(c.Desired, c.Updated, c.Available)
 	stalled := condition.Of(ds, daemonset.Stalled)
 	if r.ObservedGeneration >= r.Generation {
-		e.givenUp = givenUpIn(stalled.Message)
+		e.givenUp = advice.StoredGivenUp(stalled.Message) // no field of a DaemonSet contains it
 	}
 	switch {
 	case ds.DeletionTimestamp != nil:
@@ -54,15 +53,6 @@ func FromDaemonSet(ds *appsv1.DaemonSet, completedRollout string) Report {
 	r.Activity = e.activity()
 	e.summarize()
 	return *r
-}
-
-// givenUpIn finds the release that was given up in the message of a condition, because no field of a DaemonSet contains it.
-func givenUpIn(message string) string {
-	found := regexp.MustCompile(`Revision (\S+ (failed on .*?, and )?(was undone|is rejected))`).FindStringSubmatch(message)
-	if found == nil {
-		return ""
-	}
-	return "revision " + plain.Printable(found[1])
 }
 
 // isRolledOut reports whether the status of the DaemonSet shows a complete rollout, by the rules of kubectl v1.37.2.

@@ -14,6 +14,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/internal/pulls"
+	"github.com/daemonplan/daemonplan/internal/storedtext"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -33,12 +34,12 @@ func (e *evaluation) readMethod() {
 		m.refusals[node], m.refused = p, m.refused || p.Cause != ""
 	}
 	pulled, asked := e.lastMethodWrites()
-	create := cmp.Or(e.refusal(CreateRefused, "FailedPull", string(Pulling), pulled), e.storedRefusal(CreateRefused, "create pull pod"))
+	create := cmp.Or(e.refusal(CreateRefused, "FailedPull", string(Pulling), pulled), e.storedRefusal(CreateRefused, storedtext.CreatePull))
 	if create.Cause != "" && create.Reason != "Forbidden" {
 		create.Next += " " + pulls.Remedy
 	}
 	patch := cmp.Or(e.refusal(PatchRefused, "FailedPatch", "SuccessfulPatch", asked),
-		e.storedRefusal(PatchRefused, "patch pod"), e.storedRefusal(PatchRefused, "change the request"))
+		e.storedRefusal(PatchRefused, storedtext.UpdatePod), e.storedRefusal(PatchRefused, storedtext.SetRequest))
 	for _, pull := range e.plan.Pulls {
 		add(pull.Node, create)
 	}
@@ -69,10 +70,10 @@ func requestTime(pod *corev1.Pod) time.Time {
 	return at
 }
 
-// storedRefusal finds a refusal without events. The verb is that of package clusterapi.
+// storedRefusal finds a refusal without events. The empty verb stands for any write.
 func (e *evaluation) storedRefusal(cause Cause, verb string) (p Problem) {
 	for _, c := range e.ds.Status.Conditions {
-		if c.Type == daemonset.Stalled && c.Status == corev1.ConditionTrue && strings.Contains(c.Message, "refuses to "+verb) {
+		if c.Type == daemonset.Stalled && c.Status == corev1.ConditionTrue && strings.Contains(c.Message, storedtext.RefusesTo+verb) {
 			p = Problem{Cause: cause, Text: oneLine(c.Message), Since: c.LastTransitionTime.Time, Evidence: "condition Stalled of the DaemonSet"}
 			p.Reason, p.Next = refuser(c.Message)
 		}
@@ -118,7 +119,7 @@ func (e *evaluation) methodProblem(report *daemonset.NodeReport) (Problem, bool)
 		return Problem{
 			Pod: pod.Name, Cause: AnalysisFailed, Overdue: true,
 			Evidence: "the pod has the label " + rollout.FailedLabel + "=" + pod.Labels[rollout.FailedLabel],
-			Next:     "Correct or undo the pod template. If the verdict was wrong, " + e.howToPass(),
+			Next:     "Correct or undo the pod template. " + e.howToPass("If the verdict was wrong,").String(),
 		}, true
 	case written:
 		return refusal, refusal.Cause != ""
@@ -141,15 +142,16 @@ func (e *evaluation) livePod(report *daemonset.NodeReport, updated bool) *corev1
 }
 
 // howToPass names the attempt, so that the command cannot pass a later one. The plugin knows no custom resources.
-func (e *evaluation) howToPass() string {
+func (e *evaluation) howToPass(when string) daemonset.NextStep {
 	if e.plan.Rollout.IsRejected() {
-		return "retry the rejected revision first."
+		return daemonset.NextStep{Action: daemonset.ActionRetry, Text: when + " retry the rejected revision first."}
 	}
 	r := e.plan.Revision
 	if kind := e.plan.Owner.Kind; kind != "" && kind != string(daemonset.DaemonSetKind) {
-		return "label the pods with " + rollout.PassedLabel + "=" + r.Hash + " as their only verdict."
+		return daemonset.NextStep{Action: daemonset.ActionVerdict, Text: when + " label the pods with " + rollout.PassedLabel + "=" + r.Hash + " as their only verdict."}
 	}
-	return fmt.Sprintf("run: kubectl dsplan verdict --namespace %s %s passed %s/%d", plain.ShellArg(e.ds.Namespace), plain.ShellArg(e.ds.Name), plain.ShellArg(r.Hash), r.Number)
+	command := fmt.Sprintf("kubectl dsplan verdict --namespace %s %s passed %s/%d", plain.ShellArg(e.ds.Namespace), plain.ShellArg(e.ds.Name), plain.ShellArg(r.Hash), r.Number)
+	return daemonset.NextStep{Action: daemonset.ActionVerdict, Text: when + " run:", Command: command}
 }
 
 func (e *evaluation) pullProblem(pull *corev1.Pod) Problem {

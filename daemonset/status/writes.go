@@ -11,6 +11,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 	"github.com/daemonplan/daemonplan/internal/kube"
+	"github.com/daemonplan/daemonplan/internal/storedtext"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -81,7 +82,7 @@ func (e *evaluation) refusal(cause Cause, failed, succeeded string, success time
 		success = kube.Later(success, v.last)
 	}
 	holds := func(v event) bool { // after an invalid patch, the Driver replaces the pod
-		return v.Reason == failed && !v.last.Before(success) && !strings.HasPrefix(v.Message, "Replacing pod ")
+		return v.Reason == failed && !v.last.Before(success) && !strings.HasPrefix(v.Message, storedtext.ReplacingPod)
 	}
 	last, ok := newest(e.events.ofOwner, holds)
 	if !ok {

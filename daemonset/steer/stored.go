@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/internal/advice"
 	"github.com/daemonplan/daemonplan/daemonset/internal/condition"
 	"github.com/daemonplan/daemonplan/rollout"
 	"github.com/daemonplan/daemonplan/rollout/policy"
@@ -17,7 +18,7 @@ import (
 // showProblem gives the account the phase and the message of the condition Stalled.
 func showProblem(r *daemonset.Rollout, ds *appsv1.DaemonSet) {
 	stalled := condition.Of(ds, Stalled)
-	r.Phase, r.Stalled, r.Message = rollout.Phase(stalled.Reason), true, stalled.Message
+	r.Phase, r.Stalled, r.Message, r.Next = rollout.Phase(stalled.Reason), true, stalled.Message, daemonset.NextStep{}
 }
 
 // refusesPolicy reports whether the selected program finds the policy invalid. An operator can add a gate that the plan lacks.
@@ -42,6 +43,8 @@ func showReport(plan *daemonset.Plan, s *daemonset.Snapshot) {
 	if isOutOfDate(plan, s) {
 		r.Phase, r.Stalled, r.Message = rollout.Updating, false, fmt.Sprintf("The last change has no response yet from %s.", condition.Reporter(ds))
 	}
+	step := advice.StoredStep(r.Phase, r.Message)
+	r.Next = daemonset.NextStep{Action: daemonset.Action(step.Action), Text: step.Text, Command: step.Command}
 }
 
 // isOutOfDate reports whether the DaemonSet or its revisions contradict the stored phase, which is that of the plan.

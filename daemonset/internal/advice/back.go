@@ -54,26 +54,28 @@ func (s *Situation) stoppedMessage() string {
 	return "The pods cannot return, because the stable revision is unknown, deleted or unusable. " + text + "."
 }
 
-// returnMessage says how far the return from a rejected template is. next is the step that the phase of the return needs.
-func (s *Situation) returnMessage(next string) string {
+// returnMessage says how far the return from a rejected template is. The arguments are what the phase of the return needs.
+func (s *Situation) returnMessage(text string, next Step) (string, Step) {
 	switch {
 	case s.Phase == rollout.Complete:
-		return "The pods have the stable revision " + s.Hash + ". " + s.deployOrRetry()
+		return "The pods have the stable revision " + s.Hash + ". " + deployAnother, s.retry()
 	case s.stableFails():
-		return "Pods of the stable revision " + s.Hash + " fail too, so the return can stop. " + checkReferences + " " + s.deployOrRetry()
+		return "Pods of the stable revision " + s.Hash + " fail too, so the return can stop. " + checkReferences + " " + deployAnother, s.retry()
 	case s.Phase == rollout.Updating:
-		return "The pods return to the stable revision " + s.Hash + ". " + s.deployOrRetry()
+		return "The pods return to the stable revision " + s.Hash + ". " + deployAnother, s.retry()
 	}
-	return "Deploy another template. The return to the stable revision " + s.Hash + " waits. " + next
+	return deployAnother + " The return to the stable revision " + s.Hash + " waits. " + text, next
 }
 
-func (s *Situation) deployOrRetry() string {
-	command := "run: " + s.annotate(rollout.OrderAnnotation, fmt.Sprintf("'%d retry %s'", s.NextOrder, hashOrPlaceholder(s.Rejected)))
-	if !s.CustomResource {
-		command = "use kubectl dsplan retry, or " + command
+func (s *Situation) retry() Step {
+	command := s.annotate(rollout.OrderAnnotation, fmt.Sprintf("'%d retry %s'", s.NextOrder, hashOrPlaceholder(s.Rejected)))
+	if s.CustomResource {
+		return Step{retry, "To try this one again, run:", command}
 	}
-	return "Deploy another template. To try this one again, " + command
+	return Step{retry, "To try this one again, use kubectl dsplan retry, or run:", command}
 }
+
+const deployAnother = "Deploy another template."
 
 const checkReferences = "Check that the ConfigMaps, Secrets and images of its template still exist."
 
@@ -82,29 +84,30 @@ func (s *Situation) stableFails() bool {
 	return s.Phase == rollout.Phase(rollout.TooManyFailed) || s.Phase == rollout.Updating && slices.ContainsFunc(s.NeedHelpBy, isBroken)
 }
 
-// rollbackMessage is for the plan that gives up the current revision.
-func (s *Situation) rollbackMessage() string {
+// rollbackMessage continues a text, for the plan that gives up the current revision.
+func (s *Situation) rollbackMessage(text string) (string, Step) {
 	if s.Rules.KeepSpec {
-		return "The revision is rejected now. Deploy another template."
+		return text + " The revision is rejected now. " + deployAnother, Step{}
 	}
-	return "The template returns to the stable revision now. If that write fails, " + s.undo()
+	return text + " The template returns to the stable revision now.", s.undo("If that write fails,")
 }
 
-// undo says how to return to the stable revision.
-func (s *Situation) undo() string {
+// undo says how to return to the stable revision. The sentence begins with when.
+func (s *Situation) undo(when string) Step {
 	switch {
 	case s.CustomResource:
-		return "restore the previous spec."
+		return Step{undo, when + " restore the previous spec.", ""}
 	case s.LacksStable:
-		return "deploy a template that works."
+		return Step{undo, when + " deploy a template that works.", ""}
 	case s.Rules.KeepSpec && s.Steered: // an abort would return no pod
-		return "roll back with your deploy tool."
+		return Step{undo, when + " roll back with your deploy tool.", ""}
 	case s.Rules.KeepSpec:
-		return "roll back with your deploy tool, or run: kubectl dsplan abort --namespace " + plain.ShellArg(s.Owner.Namespace) + " " + plain.ShellArg(s.Owner.Name)
+		command := "kubectl dsplan abort --namespace " + plain.ShellArg(s.Owner.Namespace) + " " + plain.ShellArg(s.Owner.Name)
+		return Step{undo, when + " roll back with your deploy tool, or run:", command}
 	case s.ToRevision != nil:
-		return fmt.Sprintf("run: kubectl rollout undo %s --to-revision=%d", s.target(), *s.ToRevision)
+		return Step{undo, when + " run:", fmt.Sprintf("kubectl rollout undo %s --to-revision=%d", s.target(), *s.ToRevision)}
 	}
-	return "run: kubectl rollout undo " + s.target()
+	return Step{undo, when + " run:", "kubectl rollout undo " + s.target()}
 }
 
 // annotate returns the command that sets an annotation of the owner of the pods.

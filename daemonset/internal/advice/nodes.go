@@ -100,10 +100,10 @@ func (s *Situation) count(reason rollout.Reason) (nodes int) {
 	return nodes
 }
 
-// WithoutTransient returns the message of a complete update without its last sentence, about nodes that have just joined or left.
-func WithoutTransient(message string, a *rollout.Account) string {
+// Transient returns the last sentence of a complete update, about nodes that have just joined or left; empty if there are none.
+func Transient(a *rollout.Account) string {
 	_, transient := (&Situation{Account: *a}).leftOutMessage()
-	return strings.TrimSpace(strings.TrimSuffix(message, transient))
+	return transient
 }
 
 // isTransient reports whether the nodes are left out only because they have just joined or left.

@@ -29,12 +29,12 @@ func (p Pull) message() string {
 }
 
 // pullMessage returns the remedy in the phase PullFailed.
-func (s *Situation) pullMessage() string {
+func (s *Situation) pullMessage() (string, Step) {
 	switch {
 	case s.Pull.State == rollout.PullRejected:
-		return "Make room for one more pod there, or end the pressure on the node. " + pulls.Remedy
+		return "Make room for one more pod there, or end the pressure on the node. " + pulls.Remedy, Step{}
 	case s.Pull.State != rollout.PullFailing || s.WayBack: // an undo would select the revision that is being undone
-		return "Correct the cause. " + pulls.Remedy
+		return "Correct the cause. " + pulls.Remedy, Step{}
 	}
-	return "Correct the image, the pull secrets, the registry or the disk of the node. To go back, " + s.undo()
+	return "Correct the image, the pull secrets, the registry or the disk of the node.", s.undo("To go back,")
 }

@@ -403,6 +403,18 @@ spec:
                     type: array
                   needsRestart:
                     type: boolean
+                  next:
+                    properties:
+                      action:
+                        type: string
+                      command:
+                        type: string
+                      text:
+                        type: string
+                    required:
+                    - action
+                    - text
+                    type: object
                   orders:
                     format: int64
                     type: integer
