@@ -37,7 +37,7 @@ func (e *evaluation) churn() (Problem, bool) {
 	p := Problem{Node: pods[0].Spec.NodeName, Pod: pods[0].Name, Cause: Churn}
 	if changes, since := e.templateChanges(pods); changes > 0 {
 		p.Since, p.Text = jsonTime(since), fmt.Sprintf("the pod template has changed %d times", changes)
-		p.Next = "Two programs can undo each other, or one changes the template in each run. See who writes it: $managers"
+		p.Next = "Two programs can undo each other, or one changes the template in each run. See who writes it: " + e.commands(&p).managers
 		return p, true
 	}
 	return e.deletedPods(p, creates, len(pods))
@@ -50,7 +50,7 @@ func (e *evaluation) deletedPods(p Problem, creates event, replaced int) (Proble
 	}
 	newNodes, newPods := e.createdSince(creates.first)
 	p.Since, p.Text = jsonTime(creates.first), fmt.Sprintf("the controller has created %d pods for %s", creates.count, plain.Count(e.report.Counts.Desired, "node"))
-	p.Next = "Find what deletes the pods, such as an autoscaler, a descheduler, or a label or taint that comes and goes. See the events: $events"
+	p.Next = "Find what deletes the pods, such as an autoscaler, a descheduler, or a label or taint that comes and goes. See the events: " + e.commands(&p).events
 	// A few new pods and many creates also follow from nodes that have left, but the controller deletes no pods there.
 	_, deletes := newest(e.events.ofOwner, func(v event) bool { return v.Reason == "SuccessfulDelete" && v.count >= minChanges })
 	widespread := deletes || 2*replaced > e.report.Counts.Desired

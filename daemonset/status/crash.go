@@ -122,6 +122,12 @@ func (c crash) delay() time.Duration {
 	return maxRestartDelay
 }
 
+// endedAgain reports whether the container has just ended, and not for the first time.
+func (c crash) endedAgain() bool {
+	return c.State.Terminated != nil && c.RestartCount > 0 && c.run < stableRun ||
+		kube.WaitOf(c.ContainerStatus) == kube.Restarting && c.RestartCount > 1 // the count includes this restart
+}
+
 func (c crash) text() string {
 	at := ""
 	if !c.end.FinishedAt.IsZero() { // a restart of all containers has no time
@@ -137,6 +143,7 @@ func (e *evaluation) addCrash(p *Problem, pod *corev1.Pod) {
 	if !ok || p.Cause == ImagePull {
 		return
 	}
+	e.succeeds[pod.Name] = c.end.ExitCode == 0
 	if e.endedWithNode(c, pod) {
 		p.Container = c.Name
 		p.note("", "the node or the sandbox has restarted; "+c.text())
@@ -144,9 +151,7 @@ func (e *evaluation) addCrash(p *Problem, pod *corev1.Pod) {
 	}
 	since := c.loopSince(pod.CreationTimestamp.Time)
 	p.Container, p.Since = c.Name, kube.Earlier(p.Since, since)
-	again := c.State.Terminated != nil && c.RestartCount > 0 && c.run < stableRun ||
-		kube.WaitOf(c.ContainerStatus) == kube.Restarting && c.RestartCount > 1 // the count includes this restart
-	if (again || !since.IsZero()) && p.Cause != CrashLoop && p.Cause != BadConfig {
+	if (c.endedAgain() || !since.IsZero()) && p.Cause != CrashLoop && p.Cause != BadConfig {
 		p.Cause, p.Text = CrashLoop, c.text()
 	} else {
 		p.note("", c.text())

@@ -97,6 +97,7 @@ type evaluation struct {
 	report     Report
 
 	differences map[string]*difference // by failing node
+	succeeds    map[string]bool        // by pod; its restarting container ends with exit code 0
 	portHolders map[string][]hostPort  // by node; nil until a pod lacks a port
 	requests    corev1.ResourceList    // of the template; nil until a pod lacks room
 	churns      bool                   // the last problem has the cause Churn
@@ -108,7 +109,7 @@ func newEvaluation(s daemonset.Snapshot, p daemonset.Plan, o Options) *evaluatio
 	}
 	e := &evaluation{
 		Index: inspect.NewIndex(s, p), snapshot: s, plan: p, options: o,
-		ds: s.Objects.DaemonSet, backoff: s.Backoff.Sorted(),
+		ds: s.Objects.DaemonSet, backoff: s.Backoff.Sorted(), succeeds: map[string]bool{},
 	}
 	if e.ds == nil {
 		e.ds = &appsv1.DaemonSet{}

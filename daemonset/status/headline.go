@@ -26,11 +26,11 @@ func (e *evaluation) summarize() {
 	r := &e.report
 	r.Message = e.message(e.causes())
 	r.Headline = r.Message
-	problem, apart := e.mainProblem()
-	causes, pulling := e.mainCauses(problem), slices.IndexFunc(r.Problems, func(p Problem) bool { return p.Cause == Pulling })
+	causes, apart := e.mainCauses()
+	pulling := slices.IndexFunc(r.Problems, func(p Problem) bool { return p.Cause == Pulling })
 	switch {
-	case len(causes) > 0 && r.Phase != Complete && r.Phase != Terminating:
-		r.MainCause = strings.Join(causes, ", ")
+	case causes != "" && r.Phase != Complete && r.Phase != Terminating:
+		r.MainCause = causes
 		if r.Phase == Stalled {
 			r.Headline = e.message(e.stalledNotes())
 		}
@@ -49,13 +49,13 @@ func (e *evaluation) summarize() {
 	}
 }
 
-// mainCauses returns the phase of the rollout and the main problem, but no word twice.
-func (e *evaluation) mainCauses(problem string) []string {
-	causes := slices.DeleteFunc([]string{e.rolloutCause(), problem}, func(s string) bool { return s == "" })
-	if len(causes) == 2 && strings.HasPrefix(causes[1], causes[0]+" ") {
-		causes = causes[1:]
+// afterPhase returns the phase of the rollout and the text of a problem, but no word twice.
+func (e *evaluation) afterPhase(cause Cause, problem string) string {
+	phase := e.rolloutCause()
+	if phase == "" || phase == string(cause) {
+		return problem
 	}
-	return causes
+	return phase + ", " + problem
 }
 
 // rolloutCause returns the phase of a rollout that a user must continue or correct, or the end of a bake.
@@ -72,9 +72,9 @@ func (e *evaluation) rolloutCause() string {
 	return ""
 }
 
-// mainProblem returns the fault that most nodes have. Overdue faults take precedence, and then those on eligible nodes.
-// The second result continues the first one with what sets these nodes apart; it is empty if that is unknown.
-func (e *evaluation) mainProblem() (text, apart string) {
+// mainCauses returns the phase of the rollout, and the fault that most nodes have. Overdue faults take precedence, and then those on
+// eligible nodes. The second result continues the text with what sets these nodes apart; it is empty if that is unknown.
+func (e *evaluation) mainCauses() (text, apart string) {
 	faults := slices.DeleteFunc(slices.Clone(e.report.Problems), func(p Problem) bool {
 		return p.Next == "" || p.Node == "" || p.Cause == Churn || e.resolves(p)
 	})
@@ -82,9 +82,9 @@ func (e *evaluation) mainProblem() (text, apart string) {
 	faults = prefer(faults, e.onEligibleNode)
 	if len(faults) == 0 {
 		if r := e.plan.Rollout; r != nil && len(r.NeedHelp) > 0 {
-			return "the rollout waits for the repair of " + plain.Nodes(r.NeedHelp, 1), ""
+			return e.afterPhase("", "the rollout waits for the repair of "+plain.Nodes(r.NeedHelp, 1)), ""
 		}
-		return "", ""
+		return e.rolloutCause(), ""
 	}
 	most, nodes := largestFirst(inspect.GroupBy(faults, (*Problem).Label))[0], map[string]bool{}
 	for i := range most {
@@ -93,10 +93,11 @@ func (e *evaluation) mainProblem() (text, apart string) {
 			apart = "; " + d.text
 		}
 	}
+	where := plain.Count(len(nodes), "node")
 	if len(nodes) == 1 {
-		return most[0].Label() + " on node " + most[0].Node, apart
+		where = "node " + most[0].Node
 	}
-	return most[0].Label() + " on " + plain.Count(len(nodes), "node"), apart
+	return e.afterPhase(most[0].Cause, most[0].Label()+" on "+where), apart
 }
 
 // resolves reports whether the plan replaces or removes the pod now, and nothing suggests that the problem returns.

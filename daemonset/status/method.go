@@ -162,7 +162,8 @@ func (e *evaluation) pullProblem(pull *corev1.Pod) Problem {
 		p.Cause, p.Reason, p.Text = PullFailed, plain.Clip(pull.Status.Reason), plain.Join(": ", pull.Status.Reason, pull.Status.Message)
 	case rollout.PullFailing:
 		p.Reason, p.Text = inspect.WaitingContainer(pull, func(r string) bool { return causeOf(r) != "" && r != "CreateContainerError" })
-		p.Cause, p.Next = PullFailed, "The old pod stays. "+cmp.Or(specialAdvice(&p), causeAdvice(causeOf(p.Reason)))
+		show := e.commands(&p)
+		p.Cause, p.Next = PullFailed, "The old pod stays. "+cmp.Or(e.specialAdvice(&p, show), causeAdvice(causeOf(p.Reason), show))
 		e.cite(&p, pull, time.Time{}, "Failed pull image", "InspectFailed")
 		e.cite(&p, pull, time.Time{}, "FailedToRetrieveImagePullSecret")
 	case rollout.PullMissing, rollout.PullRunning, rollout.PullDone:

@@ -13,49 +13,37 @@ import (
 
 const platformAdvice = "The image does not exist for the CPU or the system of the node. Build it for that platform, or exclude such nodes with a node selector."
 
-// nextStep says what the user can do. It is empty while a pod starts or stops normally. A command comes last, so that users
-// can copy it. Advice can end with $NAME, which becomes a kubectl command.
+// commands contains the commands that show more about a problem. Advice ends with one, so that users can copy it.
+type commands struct{ log, previous, pod, node, events, managers string }
+
+func (e *evaluation) commands(p *Problem) commands {
+	namespace, container := " --namespace "+plain.ShellArg(e.ds.Namespace)+" ", " --all-containers"
+	if p.Container != "" {
+		container = " --container " + plain.ShellArg(p.Container)
+	}
+	pod, name, kind := namespace+plain.ShellArg(p.Pod), plain.ShellArg(e.ds.Name), cmp.Or(e.plan.Owner.Kind, string(daemonset.DaemonSetKind))
+	return commands{
+		log:      "kubectl logs" + pod + container,
+		previous: "kubectl logs --previous" + pod + container,
+		pod:      "kubectl describe pod" + pod,
+		node:     "kubectl describe node " + plain.ShellArg(p.Node),
+		events:   "kubectl get events" + namespace + "--field-selector involvedObject.name=" + name,
+		managers: "kubectl get " + strings.ToLower(kind) + namespace + name + " --show-managed-fields -o yaml",
+	}
+}
+
+// nextStep says what the user can do. It is empty while a pod starts or stops normally.
 func (e *evaluation) nextStep(p *Problem) string {
 	if e.isNormal(p) {
 		return ""
 	}
-	advice := e.advice(p)
-	if at := strings.LastIndex(advice, " $"); at >= 0 {
-		if command := e.command(advice[at+len(" $"):], p); command != "" {
-			return advice[:at] + " kubectl " + command
-		}
-	}
-	return advice
-}
-
-// command returns the arguments of kubectl for a name in advice; empty if the name is unknown.
-func (e *evaluation) command(name string, p *Problem) string {
-	namespace, container := "--namespace "+plain.ShellArg(e.ds.Namespace)+" ", " --all-containers"
-	if p.Container != "" {
-		container = " --container " + plain.ShellArg(p.Container)
-	}
-	switch name {
-	case "log":
-		return "logs " + namespace + plain.ShellArg(p.Pod) + container
-	case "previous":
-		return "logs --previous " + namespace + plain.ShellArg(p.Pod) + container
-	case "pod":
-		return "describe pod " + namespace + plain.ShellArg(p.Pod)
-	case "node":
-		return "describe node " + plain.ShellArg(p.Node)
-	case "events":
-		return "get events " + namespace + "--field-selector involvedObject.name=" + plain.ShellArg(e.ds.Name)
-	case "managers":
-		kind := strings.ToLower(cmp.Or(e.plan.Owner.Kind, string(daemonset.DaemonSetKind)))
-		return "get " + kind + " " + namespace + plain.ShellArg(e.ds.Name) + " --show-managed-fields -o yaml"
-	}
-	return ""
+	return e.advice(p, e.commands(p))
 }
 
 // advice combines the usual advice with the comparison of nodes. Advice for a known reason stays, unless the pod is on
 // the wrong operating system, where its errors mislead.
-func (e *evaluation) advice(p *Problem) string {
-	known, usual := cmp.Or(p.Next, specialAdvice(p), reasonAdvice(p.Reason)), causeAdvice(p.Cause)
+func (e *evaluation) advice(p *Problem, show commands) string {
+	known, usual := cmp.Or(p.Next, e.specialAdvice(p, show), reasonAdvice(p.Reason, show)), causeAdvice(p.Cause, show)
 	switch d := e.differences[p.Node]; {
 	case d == nil || !dependsOnNode(p.Cause):
 		return cmp.Or(known, usual)
@@ -70,7 +58,7 @@ func (e *evaluation) advice(p *Problem) string {
 	case d.kind == groupTrait:
 		return "Start with what sets these nodes apart. " + usual
 	case p.Cause == Unscheduled: // such nodes are often reserved, so that a higher priority would be wrong or in vain
-		usual = causeAdvice(NoRoom)
+		usual = causeAdvice(NoRoom, show)
 	}
 	return "If the pod is not meant for these nodes, exclude them with a node selector or a node affinity. Otherwise " + strings.ToLower(usual[:1]) + usual[1:]
 }
@@ -85,23 +73,23 @@ func (e *evaluation) isNormal(p *Problem) bool {
 }
 
 // specialAdvice covers the problems for which the usual advice does not help.
-func specialAdvice(p *Problem) string {
+func (e *evaluation) specialAdvice(p *Problem, show commands) string {
 	text := strings.ToLower(p.Text + p.Evidence)
 	switch {
 	case p.Cause == CrashLoop && p.Reason == "Unhealthy":
-		return "Check the probe and its time limits, and read the log: $previous"
-	case p.Cause == CrashLoop && p.Reason == "" && strings.Contains(text, "exit code 0 "):
-		return "Containers of a DaemonSet must keep running. Move work that ends into an init container. Read the log: $previous"
+		return "Check the probe and its time limits, and read the log: " + show.previous
+	case p.Cause == CrashLoop && p.Reason == "" && e.succeeds[p.Pod]:
+		return "Containers of a DaemonSet must keep running. Move work that ends into an init container. Read the log: " + show.previous
 	case p.Text == inspect.UnfinishedPatch:
-		return "The kubelet has not started the new containers. See the events: $pod"
+		return "The kubelet has not started the new containers. See the events: " + show.pod
 	case lacksPlatform(text):
 		return platformAdvice
 	case p.Reason != "Unschedulable":
 		return ""
 	case strings.Contains(text, "persistentvolume"):
-		return reasonAdvice("FailedMount")
+		return reasonAdvice("FailedMount", show)
 	case strings.Contains(text, "free ports"):
-		return "Free the host port on the node, or use another one. With maxSurge, the outdated pod can hold it. See the node: $node"
+		return "Free the host port on the node, or use another one. With maxSurge, the outdated pod can hold it. See the node: " + show.node
 	case strings.Contains(text, "affinity rules"), strings.Contains(text, "topology spread"):
 		return "Relax the pod affinity or the topology spread, because the pod cannot move to another node."
 	}
@@ -114,38 +102,38 @@ func lacksPlatform(text string) bool {
 		func(part string) bool { return strings.Contains(text, part) })
 }
 
-func causeAdvice(cause Cause) string {
+func causeAdvice(cause Cause, show commands) string {
 	return map[Cause]string{
-		NodeDown:         "Repair the node, or delete it if it no longer exists. See its conditions: $node",
-		StillTerminating: "Check the kubelet and the container runtime of the node. See the events: $pod",
-		Failing:          "Correct the pod template or the node, so that the next pod does not fail. See the node: $node",
-		Unscheduled:      "Free what the pod needs on the node, request less, or give the pod a higher priority. See the node: $node",
+		NodeDown:         "Repair the node, or delete it if it no longer exists. See its conditions: " + show.node,
+		StillTerminating: "Check the kubelet and the container runtime of the node. See the events: " + show.pod,
+		Failing:          "Correct the pod template or the node, so that the next pod does not fail. See the node: " + show.node,
+		Unscheduled:      "Free what the pod needs on the node, request less, or give the pod a higher priority. See the node: " + show.node,
 		ImagePull:        "Check the image name, the pull secrets, and whether the node can reach the registry.",
-		CrashLoop:        "Read why the container ended: $previous",
+		CrashLoop:        "Read why the container ended: " + show.previous,
 		BadConfig:        "Correct the pod template, or create the object that the error names.",
-		NotStarted:       "Read the events of the pod: $pod",
-		NotReady:         "Check the readiness probe, and read the log: $log",
-		NoRoom:           "Free what the pod needs on the node, or request less. See the node: $node",
+		NotStarted:       "Read the events of the pod: " + show.pod,
+		NotReady:         "Check the readiness probe, and read the log: " + show.log,
+		NoRoom:           "Free what the pod needs on the node, or request less. See the node: " + show.node,
 		NoReadyTime:      "Delete the pod, and find the program that wrote its status.",
 		NodeNotFound:     "Garbage collection deletes the pod. If it stays, check its finalizers.",
-		NotCreated:       "Check that the controller runs, and look for FailedCreate: $events",
-		Pulling:          "The old pod stays. Check the registry and the network of the node. See the events: $pod",
-		PullFailed:       "The old pod stays. Correct why the kubelet rejects the pull pod. " + pulls.Remedy + " See the node: $node",
-		GateClosed:       "Check the program behind the gate, or raise --deadline. It must prepare the node, and set the label to the token. See the node: $node",
-		GateHeld:         "Check the program behind the gate, or raise --deadline. It must check the pod, and remove the label. See the node: $node",
+		NotCreated:       "Check that the controller runs, and look for FailedCreate: " + show.events,
+		Pulling:          "The old pod stays. Check the registry and the network of the node. See the events: " + show.pod,
+		PullFailed:       "The old pod stays. Correct why the kubelet rejects the pull pod. " + pulls.Remedy + " See the node: " + show.node,
+		GateClosed:       "Check the program behind the gate, or raise --deadline. It must prepare the node, and set the label to the token. See the node: " + show.node,
+		GateHeld:         "Check the program behind the gate, or raise --deadline. It must check the pod, and remove the label. See the node: " + show.node,
 	}[cause]
 }
 
-func reasonAdvice(reason string) string {
+func reasonAdvice(reason string, show commands) string {
 	switch reason {
 	case "OOMKilled":
 		return "Raise the memory limit of the container, or reduce its use of memory."
 	case "StartError", "ContainerCannotRun":
 		return "Check the command, the user and the mounts of the container."
 	case "Unhealthy":
-		return "Check the probe and its time limits, and read the log: $log"
+		return "Check the probe and its time limits, and read the log: " + show.log
 	case "ContainersNotInitialized":
-		return "Read what the init container waits for: $log"
+		return "Read what the init container waits for: " + show.log
 	case "FailedMount", "FailedAttachVolume", "FailedMapVolume":
 		return "Provide what the volume needs, or correct the volume in the pod template."
 	case "FailedCreatePodSandBox", "FailedPodSandBoxStatus", "NetworkNotReady":
@@ -159,7 +147,7 @@ func reasonAdvice(reason string) string {
 	case "NoScheduler", "SchedulerError":
 		return "Check schedulerName in the pod template, and that this scheduler works."
 	case "DiskPressure", "PIDPressure":
-		return "End the pressure on the node. Until then, its kubelet admits only critical pods. See the node: $node"
+		return "End the pressure on the node. Until then, its kubelet admits only critical pods. See the node: " + show.node
 	}
 	return ""
 }

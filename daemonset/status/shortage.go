@@ -47,7 +47,7 @@ func (e *evaluation) addShortage(p *Problem, pod *corev1.Pod, report *daemonset.
 				continue
 			}
 			p.Next = "Admission has raised the requests, so it may not help to lower those of the template. Check vertical autoscalers, " +
-				"webhooks, LimitRanges and the RuntimeClass, or free what the pod needs on the node. See the pod: $pod"
+				"webhooks, LimitRanges and the RuntimeClass, or free what the pod needs on the node. See the pod: " + e.commands(p).pod
 		}
 	}
 }

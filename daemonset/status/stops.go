@@ -58,7 +58,7 @@ func (e *evaluation) addProbe(p *Problem, pod *corev1.Pod, c crash) {
 			return
 		}
 		if probe != nil && c.wasStopped() && p.Reason == "" {
-			p.Next = "The " + kind + " probe may have stopped the container. Check the probe, and read the log: $previous"
+			p.Next = "The " + kind + " probe may have stopped the container. Check the probe, and read the log: " + e.commands(p).previous
 		}
 	}
 }
