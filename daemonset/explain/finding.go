@@ -2,10 +2,12 @@ package explain
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/daemonplan/daemonplan/internal/holders"
 	"github.com/daemonplan/daemonplan/placement"
 )
 
@@ -51,10 +53,11 @@ func OfFinding(f placement.Finding, spec *corev1.PodSpec, node *corev1.Node) Fin
 		explained.explainRequirement(requirement, node)
 		explained.explainTerms(len(termsOf(spec)))
 	case f.Contention != nil:
-		// The detail is "SUBJECT: 2 requested, 1 free" or "SUBJECT is used by POD".
-		_, has, _ := strings.Cut(f.Detail, f.Contention.Subject)
 		explained.Problem += ": " + f.Contention.Subject
-		explained.Has = strings.TrimPrefix(strings.TrimPrefix(has, ": "), " is ")
+		explained.Has = holders.Amounts(f.Contention)
+		if slices.Contains([]placement.Code{placement.HostPortTaken, placement.VolumeConflict}, f.Code) {
+			explained.Has = holders.Users(f.Contention)
+		}
 	case f.Field == "" && f.Code.Decision() == placement.Suspend: // the detail is a condition of this node
 		explained.Has = f.Detail
 	case f.Detail != "":

@@ -42,12 +42,12 @@ func (f *Finding) explainRequirement(r corev1.NodeSelectorRequirement, node *cor
 		f.Label.Absent = true
 		f.Remedy = "remove " + label
 	case corev1.NodeSelectorOpGt, corev1.NodeSelectorOpLt:
-		condition = "to be greater than " + values
+		bound := "greater than " + values
 		if r.Operator == corev1.NodeSelectorOpLt {
-			condition = "to be less than " + values
+			bound = "less than " + values
 		}
-		f.Label = nil
-		f.Remedy = "set " + label + " to an integer" + strings.TrimPrefix(condition, "to be")
+		condition, f.Label = "to be "+bound, nil
+		f.Remedy = "set " + label + " to an integer " + bound
 	}
 	source := "node affinity"
 	if f.Code == placement.NodeSelectorMismatch {

@@ -2,11 +2,10 @@ package fit
 
 import (
 	"slices"
-	"strconv"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/daemonplan/daemonplan/internal/holders"
 	"github.com/daemonplan/daemonplan/placement"
 	"github.com/daemonplan/daemonplan/placement/internal/text"
 )
@@ -45,28 +44,7 @@ func conflict(subject string, users []placement.Holder) *placement.Contention {
 }
 
 // shortageText describes a resource of which too little is free.
-func shortageText(c *placement.Contention) string {
-	detail := c.Subject + ": " + c.Requested.String() + " requested, " + c.Free.String() + " free of " + c.Allocatable.String()
-	if len(c.Holders) == 0 {
-		return detail
-	}
-	return detail + "; used by " + holdersText(c, func(h *placement.Holder) string { return podText(h) + " " + h.Amount.String() })
-}
+func shortageText(c *placement.Contention) string { return c.Subject + ": " + holders.Amounts(c) }
 
 // conflictText describes a host port or disk that other pods do not share.
-func conflictText(c *placement.Contention) string {
-	return c.Subject + " is used by " + holdersText(c, podText)
-}
-
-func podText(h *placement.Holder) string { return h.Namespace + "/" + h.Name }
-
-func holdersText(c *placement.Contention, textOf func(*placement.Holder) string) string {
-	var texts []string
-	for i := range c.Holders {
-		texts = append(texts, textOf(&c.Holders[i]))
-	}
-	if c.More > 0 {
-		texts = append(texts, "and "+strconv.Itoa(c.More)+" more")
-	}
-	return strings.Join(texts, ", ")
-}
+func conflictText(c *placement.Contention) string { return c.Subject + " is " + holders.Users(c) }
