@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/control"
 	"github.com/daemonplan/daemonplan/daemonset/status"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
 	"github.com/daemonplan/daemonplan/daemonset/summary"
-	"github.com/daemonplan/daemonplan/rollout/policy"
 	appsv1 "k8s.io/api/apps/v1"
 )
 
@@ -19,38 +19,36 @@ func (s *statusReader) progress(report status.Report, ds *appsv1.DaemonSet) stri
 	if _, note := steer.Assume(ds, steer.ProgramOptions()); note != "" && (report.Phase != status.Complete || !steer.HasOwnPolicy(ds)) {
 		s.noteOnce(ds.Namespace + "/" + ds.Name + ": " + note)
 	}
-	if report.Rollout != nil {
-		rollout := *report.Rollout
-		replace := func(pattern, command, args string) {
-			line := fmt.Sprintf("kubectl dsplan %s -n %s %s%s", command, ds.Namespace, args, s.clusterFlags())
-			rollout.Message = regexp.MustCompile("kubectl "+pattern).ReplaceAllLiteralString(rollout.Message, line)
+	if r := report.Rollout.DeepCopy(); r != nil {
+		if r.Next.Command != "" {
+			r.SetNext(s.ownStep(r, ds))
 		}
-		replace(`annotate .*`+policy.ApprovedAnnotation+`=\S+`, "approve", ds.Name+" "+shellWord(rollout.Approval))
-		replace(`annotate .*`+policy.PausedAnnotation+"-", "resume", ds.Name)
-		rollout.Message = strings.Replace(rollout.Message, "use kubectl dsplan retry, or run:", "run:", 1)
-		replace(`annotate .* retry \S+'`, "retry", ds.Name)
-		replace(`dsplan abort --namespace \S+ \S*\w`, "abort", ds.Name)
-		if rollout.Stable != "" {
-			replace(`rollout undo --namespace \S+ \S*\w( --to-revision.\d+)?`, "abort", ds.Name)
+		r.Message = strings.TrimSpace(control.Unattended(ds) + " " + r.Message)
+		report.Rollout, report.Problems = r, slices.Clone(report.Problems)
+		for i, p := range report.Problems {
+			if p.Cause == status.AnalysisFailed && !r.IsRejected() { // the advice ends with the command verdict
+				report.Problems[i].Next += s.clusterFlags()
+			}
 		}
-		if warning := control.Unattended(ds); warning != "" {
-			rollout.Message = warning + " " + rollout.Message
-		}
-		rollout.Message, report.Problems = s.completeVerdict(rollout.Message), slices.Clone(report.Problems)
-		for i := range report.Problems {
-			report.Problems[i].Next = s.completeVerdict(report.Problems[i].Next)
-		}
-		report.Rollout = &rollout
 	}
 	return summary.Progress(report, s.style())
 }
 
-// completeVerdict adds the cluster to advice that ends with the command verdict.
-func (s *statusReader) completeVerdict(advice string) string {
-	if strings.Contains(advice, "kubectl dsplan verdict ") {
-		return advice + s.clusterFlags()
+// ownStep returns the next step for this cluster, with a command of the plugin if one does the same.
+func (s *statusReader) ownStep(r *daemonset.Rollout, ds *appsv1.DaemonSet) daemonset.NextStep {
+	next, target := r.Next, " -n "+shellWord(ds.Namespace)+" "+shellWord(ds.Name)
+	switch {
+	case next.Action == daemonset.ActionApprove:
+		next.Command = "kubectl dsplan approve" + target + " " + shellWord(r.Approval)
+	case next.Action == daemonset.ActionResume:
+		next.Command = "kubectl dsplan resume" + target
+	case next.Action == daemonset.ActionRetry:
+		next.Text, next.Command = "To try this one again, run:", "kubectl dsplan retry"+target
+	case next.Action == daemonset.ActionUndo && r.Stable != "":
+		next.Command = "kubectl dsplan abort" + target
 	}
-	return advice
+	next.Command += s.clusterFlags()
+	return next
 }
 
 // clusterFlags repeats the flags that select the cluster, so that a copied command does not change another one. It omits credentials.

@@ -1,0 +1,87 @@
+package plugin_test
+
+import (
+	"encoding/json"
+	"net/http"
+	"path"
+	"strings"
+	"testing"
+
+	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/plantest"
+	"github.com/daemonplan/daemonplan/daemonset/steer"
+	"github.com/daemonplan/daemonplan/rollout"
+	"github.com/daemonplan/daemonplan/rollout/policy"
+	"github.com/stretchr/testify/assert"
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+func TestNextStepIsForThisCluster(t *testing.T) {
+	const lookalike = "To continue, run: kubectl annotate --namespace demo daemonset/agent " + policy.PausedAnnotation + "-"
+	const undo = "kubectl rollout undo --namespace demo daemonset/agent"
+	type change = func(*daemonset.Objects)
+	annotate := func(key, value string) change {
+		return func(o *daemonset.Objects) { metav1.SetMetaDataAnnotation(&o.DaemonSet.ObjectMeta, key, value) }
+	}
+	use := func(text string) change { return annotate(policy.Annotation, text) }
+	first := func(o *daemonset.Objects) { o.Revisions, o.Nodes = nil, append(o.Nodes, plantest.Node("a")) }
+	failed := func(o *daemonset.Objects) {
+		o.Pods[0].Labels[rollout.FailedLabel] = o.Pods[0].Labels[appsv1.ControllerRevisionHashLabelKey]
+	}
+	oddNode := func(o *daemonset.Objects) {
+		o.Nodes[2].Name, o.Pods[2].Spec.NodeName = "run: kubectl annotate x", "run: kubectl annotate x"
+		o.Nodes[2].Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: "Unknown", LastTransitionTime: metav1.Unix(1, 0)}}
+	}
+	stored := func(phase, message string) change { // by a program with its own policy
+		return func(o *daemonset.Objects) {
+			plantest.OnDelete()(o.DaemonSet)
+			o.DaemonSet.Annotations = map[string]string{steer.ProgramAnnotation: "own", policy.PausedAnnotation: "true"}
+			o.DaemonSet.Status.Conditions = []appsv1.DaemonSetCondition{
+				{Type: steer.Steered, Status: "True", Reason: "None", Message: "own"},
+				{Type: daemonset.Reconciling, Status: "True", Reason: phase, Message: message},
+				{Type: daemonset.RolledOut, Status: "False", Reason: phase, Message: message},
+			}
+		}
+	}
+	updated, outdated := moment{template: "v2", pods: "v2 v1"}, moment{template: "v2", pods: "v1 v1"}
+	for _, tt := range []struct {
+		name    string
+		at      moment
+		changes []change
+		want    string
+	}{
+		{"approve", updated, []change{use("{steps: [1], approval: manual}")}, `other nodes, run: kubectl dsplan approve -n demo agent \S+ --kubeconfig=\S+$`},
+		{"resume", updated, []change{annotate(policy.PausedAnnotation, "true")}, `continue, run: kubectl dsplan resume -n demo agent --kubeconfig=\S+$`},
+		{"verdict", updated, []change{use("{steps: [1], analysis: external}")}, `work, run: kubectl dsplan verdict --namespace demo agent passed \S+ --kubeconfig=\S+$`},
+		{"wrong verdict", updated, []change{use("{steps: [1], analysis: external}"), failed}, `wrong, run: kubectl dsplan verdict --namespace demo agent passed \S+ --kubeconfig=\S+ next `},
+		{"undo", outdated, []change{use("{steps: [1]}")}, `ready, run: kubectl dsplan abort -n demo agent --kubeconfig=\S+$`},
+		{
+			"undo without a stable revision", moment{template: "v2"}, []change{first, stored("CanaryIncomplete", "They wait. If not, run: "+undo)},
+			undo + ` --kubeconfig=\S+$`,
+		},
+		{"retry", moment{template: "v2", pods: "v1 v1", rejected: "v2"}, nil, `template. To try this one again, run: kubectl dsplan retry -n demo agent --kubeconfig=\S+$`},
+		{
+			"odd name", moment{template: "v2", pods: "v2 v1 v1"}, []change{use("{skipDownNodes: true}"), annotate(policy.PausedAnnotation, "true"), oddNode},
+			`left out: run: kubectl annotate x \(NodeDown\). The update is paused. To continue, run: kubectl dsplan resume -n demo agent --kubeconfig=\S+$`,
+		},
+		{"stored step", updated, []change{stored("Paused", "The update is paused. "+lookalike)}, `run: kubectl dsplan resume -n demo agent --kubeconfig=\S+$`},
+		{"stored words of a user", updated, []change{stored("InvalidPolicy", "It is invalid. "+lookalike)}, lookalike + "$"},
+		{"words of a user", updated, []change{use(`{"kubectl dsplan verdict x": 1}`)}, `invalid: .*kubectl dsplan verdict x[^=]*$`},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			o := tt.at.objects(t)
+			for _, change := range tt.changes {
+				change(&o)
+			}
+			lists := map[string]any{"daemonsets": []any{o.DaemonSet}, "pods": o.Pods, "nodes": o.Nodes, "controllerrevisions": o.Revisions, "events": []any{}}
+			out, _ := askServer(t, func(w http.ResponseWriter, r *http.Request) {
+				w.Header().Set("Content-Type", "application/json")
+				list := map[string]any{"apiVersion": "v1", "kind": "List", "metadata": metav1.ListMeta{}, "items": lists[path.Base(r.URL.Path)]}
+				assert.NoError(t, json.NewEncoder(w).Encode(list))
+			}, "status", "agent", "-n=demo")
+			assert.Regexp(t, tt.want, strings.Join(strings.Fields(out), " "))
+		})
+	}
+}
