@@ -3,6 +3,7 @@ package plugin_test
 import (
 	"net/http"
 	"net/http/httptest"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -29,4 +30,18 @@ func TestStockControllerIgnoresPolicy(t *testing.T) {
 	out, _ = askServer(t, server, "dump", "agent", "-n", "demo")
 	assert.Contains(t, out, "manager: kube-controller-manager")
 	assert.NotRegexp(t, "helm|fieldsV1", out)
+}
+
+func TestLiveClusterHasNoGaps(t *testing.T) {
+	served := momentServer(t, moment{template: "v2", pods: "v2 v1"})
+	count := regexp.MustCompile(`"desiredNumberScheduled":\d+`)
+	out, exit := askServer(t, func(w http.ResponseWriter, r *http.Request) {
+		answer := httptest.NewRecorder()
+		served(answer, r)
+		w.Header().Set("Content-Type", "application/json")
+		_, err := w.Write(count.ReplaceAll(answer.Body.Bytes(), []byte(`"desiredNumberScheduled":9`)))
+		assert.NoError(t, err)
+	}, "plan", "agent", "-n", "demo")
+	assert.Zero(t, exit, out)
+	assert.NotContains(t, out, "dump", "the stored status counts more nodes only because it is out of date")
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset/dump"
 	"github.com/daemonplan/daemonplan/daemonset/status"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
+	appsv1 "k8s.io/api/apps/v1"
 )
 
 // liveName stands for a Source in the list of files, and so in messages.
@@ -77,13 +78,17 @@ func (r *run) readBoth(with string) (before, after *dump.Cluster) {
 }
 
 // checkLive prints the notes that apply to a live cluster.
-// Its lists are complete, so a stored status that counts more is only out of date.
+// Its lists are complete, so it does not compare them with the stored status, which can only be out of date.
 func (r *run) checkLive(s *dump.Cluster) {
-	notes, _ := s.Check(r.selected(s)...)
-	for _, note := range notes {
-		if !strings.Contains(note, "Create the dump") {
-			r.warn(oneLine(liveName + ": " + note))
+	selected := r.selected(s)
+	for i, ds := range selected {
+		if stored := ds.Objects.DaemonSet; stored != nil {
+			selected[i].Objects.DaemonSet = &appsv1.DaemonSet{ObjectMeta: stored.ObjectMeta, Spec: stored.Spec}
 		}
+	}
+	notes, _ := s.Check(selected...)
+	for _, note := range notes {
+		r.warn(oneLine(liveName + ": " + note))
 	}
 }
 
