@@ -167,3 +167,23 @@ func TestSimulateNewDaemonSet(t *testing.T) {
 	assert.Contains(t, out, "2 of 2 nodes complete")
 	assert.Contains(t, namespaces, "other", "it could exist in the namespace of its manifest")
 }
+
+func TestMessagesSpellFlagsForThePlugin(t *testing.T) {
+	for give, want := range map[string]string{
+		"diff":                            ": -f is missing",
+		"plan --burst=0":                  ": --burst is 0",
+		"plan --policy=":                  ": --policy is empty",
+		"plan --policy=/no/-burst":        ": --policy /no/-burst:",
+		"explain --deadline=0s":           ": --deadline is 0s",
+		"explain agent x":                 "; --node FILE explains",
+		"simulate --stuck=-seed":          `invalid value "-seed" for flag --stuck:`,
+		"simulate --replace":              "--replace and --max-removals need --remove-after",
+		"simulate --period=1m":            "--period needs --join, --leave or --old-unready",
+		"simulate --image=x=y":            ": --image x=y: no container",
+		"simulate -f=- --policy=-":        "the value of --policy and -f",
+		"simulate agent -f=" + os.DevNull: ": -f " + os.DevNull + ": has no DaemonSets",
+	} {
+		out, _ := askServer(t, momentServer(t, moment{template: "v2", pods: "v2 v1"}), append(strings.Fields(give), "-n=demo")...)
+		assert.Contains(t, out, want, give)
+	}
+}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"io"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -97,7 +96,7 @@ func (f sharedFlag) Set(value string) error {
 }
 
 func (r *reader) runShared(ctx context.Context) (err error) {
-	source := live.Source{Namespace: r.namespace, Read: func(namespaces []string) (*dump.Cluster, error) {
+	source := live.Source{Namespace: r.namespace, Spell: spell, Read: func(namespaces []string) (*dump.Cluster, error) {
 		switch {
 		case r.query.manifests:
 			r.query.namespaces = namespaces
@@ -113,30 +112,25 @@ func (r *reader) runShared(ctx context.Context) (err error) {
 		}
 		return &l.cluster, nil
 	}}
-	streams := live.Streams{In: r.In, Out: r.Out, Err: respeller{r}}
+	streams := live.Streams{In: r.In, Out: r.Out, Err: wrapper{r.ErrOut}}
 	if r.exit, err = live.Run(r.cmd.Name(), append(r.passed, "-o="+r.output), streams, source); err != nil {
-		return usagef("%s", r.respell(err.Error()))
+		return usageError{err}
 	}
 	return nil
 }
 
-// respell writes the flags in a message of dsplan as the plugin accepts them. Here, -node would mean the namespace "ode".
-func (r *reader) respell(message string) string {
-	return regexp.MustCompile(`\B-[a-z-]+`).ReplaceAllStringFunc(message, func(flag string) string {
-		switch {
-		case flag == "-with":
-			return "-f"
-		case r.cmd.Flags().Lookup(flag[1:]) != nil:
-			return "-" + flag
-		}
-		return flag
-	})
+// spell writes a flag of dsplan as the plugin accepts it. Here, -node would mean the namespace "ode".
+func spell(name string) string {
+	if name == "with" {
+		return "-f"
+	}
+	return "--" + name
 }
 
-// respeller is the standard error for dsplan.
-type respeller struct{ reader *reader }
+// wrapper is the standard error for dsplan. It hides the terminal, on which dsplan would show its progress.
+type wrapper struct{ out io.Writer }
 
-func (w respeller) Write(message []byte) (int, error) {
-	_, err := io.WriteString(w.reader.ErrOut, wrapped(w.reader.ErrOut, w.reader.respell(string(message))))
+func (w wrapper) Write(message []byte) (int, error) {
+	_, err := io.WriteString(w.out, wrapped(w.out, string(message)))
 	return len(message), err
 }

@@ -2,7 +2,6 @@ package command
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -15,13 +14,13 @@ import (
 func runDiff(r *run, args []string) error {
 	var with string
 	var maxNames int
-	r.fileVar(&with, "with")
-	r.IntVar(&maxNames, "names", 5, "")
+	r.fileVar(&with, "with", "compare with these changed DaemonSets, or with this other dump")
+	r.namesVar(&maxNames)
 	if err := r.parse(args); err != nil {
 		return err
 	}
 	if with == "" {
-		return errors.New("-with is missing")
+		return fmt.Errorf("%s is missing", r.spell("with"))
 	}
 	if err := requireSingle(append(r.files, with)...); err != nil {
 		return err

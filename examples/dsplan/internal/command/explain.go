@@ -26,14 +26,14 @@ func runExplain(r *run, args []string) error {
 	v := &explainView{run: r}
 	var nodeFile string
 	r.acceptsNodes = true
-	r.fileVar(&nodeFile, "node")
-	r.durationVar(&v.deadline, "deadline", status.DefaultDeadline)
-	r.IntVar(&v.maxNames, "names", 5, "")
+	r.fileVar(&nodeFile, "node", "explain the Nodes in FILE, as if each one were added to the cluster;\nunknown fields are errors")
+	r.durationVar(&v.deadline, "deadline", status.DefaultDeadline, "when a problem is overdue, as for status (default: 10m)")
+	r.namesVar(&v.maxNames)
 	if err := r.parse(args); err != nil {
 		return err
 	}
 	if v.deadline <= 0 {
-		return fmt.Errorf("-deadline is %s; want more than 0", v.deadline)
+		return fmt.Errorf("%s is %s; want more than 0", r.spell("deadline"), v.deadline)
 	}
 	if nodeFile != "" && !v.readNodes(nodeFile) {
 		return nil
@@ -85,7 +85,7 @@ func (v *explainView) explain(p planned) []explain.NodeExplanation {
 			nodes = append(nodes, all[i])
 		} else if !slices.Contains(v.missing, name) {
 			v.missing = append(v.missing, name)
-			v.report(fmt.Errorf("%s has no node %s; -node FILE explains a node that does not exist yet", v.origin(), name))
+			v.report(fmt.Errorf("%s has no node %s; %s FILE explains a node that does not exist yet", v.origin(), name, v.spell("node")))
 		}
 	}
 	for _, added := range v.added {

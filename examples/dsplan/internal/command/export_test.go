@@ -22,10 +22,8 @@ func ShowProgress(w io.Writer, activity string, run func(err io.Writer, report f
 
 // FlagNames returns the names of all flags of a command, without aliases.
 func FlagNames(command string) []string {
-	r := newRun(Streams{Out: io.Discard, Err: io.Discard}, time.Now)
-	_ = commands()[command](r, []string{"-h"})
 	var names []string
-	r.VisitAll(func(f *flag.Flag) { names = append(names, f.Name) })
+	flagsOf(command).VisitAll(func(f *flag.Flag) { names = append(names, f.Name) })
 	return names
 }
 

@@ -32,10 +32,12 @@ const linesSuffix = ".jsonl"
 // flags contains the flags of all commands. A command adds its own flags to the FlagSet before it calls parse.
 type flags struct {
 	*flag.FlagSet
-	acceptsNodes bool              // for explain; in other commands, a plain argument names a DaemonSet
-	outputs      []string          // accepted by -o
-	fileFlags    []string          // the names of the flags for one file
-	given        map[string]string // the values so far, to find repeated flags
+	acceptsNodes bool                     // for explain; in other commands, a plain argument names a DaemonSet
+	outputs      []string                 // accepted by -o
+	fileFlags    []string                 // the names of the flags for one file
+	given        map[string]string        // the values so far, to find repeated flags
+	values       map[string]string        // what the help calls the value of a flag; see valueName
+	spell        func(name string) string // writes a flag in a message
 	warnings     []string
 
 	files         []string
@@ -56,24 +58,27 @@ func newFlags(now func() time.Time) *flags {
 	f := &flags{
 		FlagSet: flag.NewFlagSet("dsplan", flag.ContinueOnError), outputs: []string{textOutput, jsonOutput, yamlOutput},
 		given: map[string]string{}, now: now(), policy: steer.ProgramOptions().Policy,
+		values: map[string]string{"o": "text|json|yaml"}, spell: func(name string) string { return "-" + name },
 	}
-	f.StringVar(&f.output, "o", textOutput, "")
-	f.BoolVar(&f.allNamespaces, "A", false, "")
-	f.BoolVar(&f.recursive, "R", true, "")
-	f.IntVar(&f.burst, "burst", daemonset.DefaultBurst, "")
-	f.fileVar(&f.policyFile, "policy")
-	f.Func("now", "", f.setNow)
-	f.Func("f", "", func(name string) error {
-		f.files = append(f.files, name)
-		return nil
-	})
-	f.Func("n", "", func(name string) error {
+	f.StringVar(&f.output, "o", textOutput, "print text, one JSON object per line, or YAML documents\n(default: text); also --output")
+	f.BoolVar(&f.allNamespaces, "A", false, "use all namespaces (the default); also --all-namespaces")
+	f.BoolVar(&f.recursive, "R", true, "read directories at any depth (always on); also --recursive")
+	f.IntVar(&f.burst, "burst", daemonset.DefaultBurst, "create at most N pods in a plan, and delete at most N (default: 250)")
+	f.fileVar(&f.policyFile, "policy", "use the rollout policy in FILE (default: the annotation\ndaemonplan.dev/rollout-policy of each DaemonSet, unless\nthe input shows that no program follows it)")
+	f.funcVar("now", "TIME", "plan for this time (default: the current time); \"dump\" is the time\nof the newest observation in the dump",
+		f.setNow)
+	f.funcVar("f", "PATH...", "read a dump from files, directories or archives, \"-\" for standard\ninput; can be repeated; also --filename",
+		func(name string) error {
+			f.files = append(f.files, name)
+			return nil
+		})
+	f.funcVar("n", "NAMESPACE", "use only the DaemonSets in this namespace; also --namespace", func(name string) error {
 		if f.namespace = name; len(validation.IsDNS1123Label(name)) > 0 {
 			return errors.New("want the name of one namespace")
 		}
 		return nil
 	})
-	f.Func("ds", "", func(name string) error {
+	f.funcVar("ds", "NAMESPACE/NAME", "use only this DaemonSet; NAME alone selects it in every namespace", func(name string) error {
 		if f.daemonSet = name; !isDaemonSetName(name) {
 			return errors.New("want namespace/name, or a name")
 		}
@@ -90,11 +95,11 @@ func (f *flags) validate() error {
 	case slices.Contains(f.files, ""):
 		return errors.New("-f is empty")
 	case hasPolicy && f.policyFile == "":
-		return errors.New("-policy is empty")
+		return fmt.Errorf("%s is empty", f.spell("policy"))
 	case !f.recursive:
 		return errors.New("-R cannot be turned off; name the files instead of their directory")
 	case f.burst < 1:
-		return fmt.Errorf("-burst is %d; want at least 1", f.burst)
+		return fmt.Errorf("%s is %d; want at least 1", f.spell("burst"), f.burst)
 	case !slices.Contains(f.outputs, f.output):
 		return fmt.Errorf("-o is %q; want %s", f.output, strings.Join(f.outputs, " or "))
 	}
@@ -146,10 +151,9 @@ func (f *flags) selects(name string) bool {
 	return f.daemonSet == "" || name == f.daemonSet || !strings.Contains(f.daemonSet, "/") && strings.HasSuffix(name, "/"+f.daemonSet)
 }
 
-func (f *flags) durationVar(target *time.Duration, name string, value time.Duration) {
+func (f *flags) durationVar(target *time.Duration, name string, value time.Duration, usage string) {
 	*target = value
-	f.Func(name, "", func(text string) error {
-		var err error
+	f.funcVar(name, "DURATION", usage, func(text string) (err error) {
 		if *target, err = time.ParseDuration(text); err != nil {
 			return errors.New("want a duration such as 90s or 10m")
 		}
@@ -158,9 +162,8 @@ func (f *flags) durationVar(target *time.Duration, name string, value time.Durat
 }
 
 // shareVar defines a flag for a number from 0 to 1.
-func (f *flags) shareVar(target *float64, name string) {
-	f.Func(name, "", func(text string) error {
-		var err error
+func (f *flags) shareVar(target *float64, name, usage string) {
+	f.funcVar(name, "SHARE", usage, func(text string) (err error) {
 		if *target, err = strconv.ParseFloat(text, 64); err != nil || !(*target >= 0 && *target <= 1) {
 			return errors.New("want a share from 0 to 1, such as 0.05")
 		}
@@ -169,7 +172,17 @@ func (f *flags) shareVar(target *float64, name string) {
 }
 
 // fileVar defines a flag for one file, which can be the standard input.
-func (f *flags) fileVar(target *string, name string) {
-	f.StringVar(target, name, "", "")
-	f.fileFlags = append(f.fileFlags, name)
+func (f *flags) fileVar(target *string, name, usage string) {
+	f.StringVar(target, name, "", usage)
+	f.values[name], f.fileFlags = "FILE", append(f.fileFlags, name)
+}
+
+func (f *flags) namesVar(target *int) {
+	f.IntVar(target, "names", 5, "name at most N nodes of a group, -1 for all (default: 5)")
+}
+
+// funcVar defines a flag whose value has a name in the help, such as TIME.
+func (f *flags) funcVar(name, value, usage string, set func(string) error) {
+	f.Func(name, usage, set)
+	f.values[name] = value
 }

@@ -75,11 +75,10 @@ func (f *flags) parseFlag(args []string) (int, error) {
 	case name == "troubles":
 		f.warnings = append(f.warnings, "-troubles is deprecated; use -problems")
 	}
-	_, isBool := defined.Value.(interface{ IsBoolFlag() bool })
 	_, value, hasValue := strings.Cut(args[0], "=")
 	switch {
 	case hasValue:
-	case isBool:
+	case isBool(defined):
 		value = "true"
 	case len(args) == 1:
 		return 0, fmt.Errorf("flag needs an argument: -%s", name)
@@ -87,9 +86,14 @@ func (f *flags) parseFlag(args []string) (int, error) {
 		value, used = args[1], 2
 	}
 	if err := f.setOnce(defined.Name, value); err != nil {
-		return 0, fmt.Errorf("invalid value %q for flag -%s: %w", value, name, err)
+		return 0, fmt.Errorf("invalid value %q for flag %s: %w", value, f.spell(name), err)
 	}
 	return used, nil
+}
+
+func isBool(f *flag.Flag) bool {
+	_, ok := f.Value.(interface{ IsBoolFlag() bool })
+	return ok
 }
 
 // setOnce sets a flag, and refuses a value that would replace another one.
@@ -122,7 +126,7 @@ func (f *flags) validateInputs() error {
 	}
 	for _, name := range f.fileFlags {
 		if f.given[name] == standardInput {
-			readers = append(readers, "-"+name)
+			readers = append(readers, f.spell(name))
 		}
 	}
 	if len(readers) > 1 {

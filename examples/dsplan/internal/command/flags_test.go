@@ -92,3 +92,13 @@ func TestYAMLKeepsText(t *testing.T) {
 		assert.JSONEq(t, string(want), string(got))
 	}
 }
+
+func TestHelpListsEveryFlag(t *testing.T) {
+	for _, name := range []string{"plan", "explain", "status", "diff", "simulate"} {
+		var help strings.Builder
+		require.Zero(t, command.Run([]string{"help", name}, command.Streams{Out: &help, Err: io.Discard}, noon))
+		for _, flag := range command.FlagNames(name) {
+			assert.Regexp(t, `\n\t-`+flag+` \S* +[a-z]`, help.String(), name)
+		}
+	}
+}

@@ -3,8 +3,6 @@ package command
 import (
 	"flag"
 	"fmt"
-	"io"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -25,6 +23,8 @@ type Source struct {
 	Namespace string
 	// Read reads the objects. The command diff passes the namespaces of its manifests.
 	Read func(namespaces []string) (*dump.Cluster, error)
+	// Spell returns how users write the flag with this name, for messages. Nil means -NAME.
+	Spell func(name string) string
 }
 
 // RunLive runs a command on a Source, and returns the exit status. An error means wrong usage.
@@ -35,6 +35,9 @@ func RunLive(name string, args []string, s Streams, source Source) (int, error) 
 	}
 	r := newRun(s, time.Now)
 	r.source, r.files = source, []string{liveName}
+	if source.Spell != nil {
+		r.spell = source.Spell
+	}
 	if err := command(r, args); err != nil {
 		return exitUsage, err
 	}
@@ -101,20 +104,14 @@ type Flag struct {
 
 // LiveFlags returns the flags of a command with their help, except those that select the input, the time and the format.
 func LiveFlags(name string) []Flag {
-	command, ok := commands()[name]
-	if !ok {
+	if commands()[name] == nil {
 		return nil
 	}
-	r := newRun(Streams{Out: io.Discard, Err: io.Discard}, time.Now)
-	_ = command(r, []string{"-h"}) // defines the flags
-	help := map[string]Flag{}
-	for _, m := range regexp.MustCompile(`\n\t-(\S+) ([A-Z=-]*) +(.*(?:\n\t .*)*)`).FindAllStringSubmatch(commandHelp(name), -1) {
-		help[m[1]] = Flag{Name: m[1], Value: m[2], Usage: strings.Join(strings.Fields(m[3]), " ")}
-	}
 	var flags []Flag
-	r.VisitAll(func(f *flag.Flag) {
+	all := flagsOf(name)
+	all.VisitAll(func(f *flag.Flag) {
 		if !slices.Contains([]string{"f", "R", "n", "A", "ds", "now", "o"}, f.Name) {
-			flags = append(flags, help[f.Name])
+			flags = append(flags, Flag{Name: f.Name, Value: all.valueName(f), Usage: strings.ReplaceAll(f.Usage, "\n", " ")})
 		}
 	})
 	return flags

@@ -43,7 +43,7 @@ func (r *run) readPolicy(in io.Reader) error {
 		return err
 	}
 	if regexp.MustCompile(`^(\s|\x{FEFF}|#.*|---|\.\.\.|null|~)*$`).Match(data) {
-		r.warn("-policy " + oneLine(displayName(r.policyFile)) + ": is empty, so no rollout policy applies, not even that of an annotation")
+		r.warn(r.spell("policy") + " " + oneLine(displayName(r.policyFile)) + ": is empty, so no rollout policy applies, not even that of an annotation")
 	}
 	r.policy = spec.Policy
 	return nil

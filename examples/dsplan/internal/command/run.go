@@ -55,7 +55,7 @@ func (r *run) prepare() error {
 		return nil
 	}
 	if err := r.open(r.policyFile, r.readPolicy); err != nil {
-		return fmt.Errorf("-policy %s: %w", displayName(r.policyFile), err)
+		return fmt.Errorf("%s %s: %w", r.spell("policy"), displayName(r.policyFile), err)
 	}
 	return nil
 }

@@ -29,13 +29,13 @@ func runSimulate(r *run, args []string) error {
 	s := &simulation{run: r, options: simulate.Options{Model: simulate.DefaultModel()}}
 	s.options.Progress = func(p simulate.Progress) { r.progress.simulated.Store(&p) }
 	r.outputs = append(r.outputs, htmlOutput)
-	var change change
+	change := change{spell: r.spell}
 	change.defineFlags(r.flags)
 	defineModelFlags(r.flags, &s.options)
 	if err := r.parse(args); err != nil {
 		return err
 	}
-	if err := cmp.Or(requireSingle(r.files...), checkModelFlags(&s.options.Model)); err != nil {
+	if err := cmp.Or(requireSingle(r.files...), checkModelFlags(r.flags, &s.options.Model)); err != nil {
 		return err
 	}
 	s.options.Plan = r.options()

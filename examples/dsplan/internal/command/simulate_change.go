@@ -17,13 +17,14 @@ import (
 type change struct {
 	file   string // with changed DaemonSets; empty for none
 	images []containerImage
+	spell  func(name string) string // see flags
 }
 
 type containerImage struct{ container, image string }
 
 func (c *change) defineFlags(f *flags) {
-	f.fileVar(&c.file, "with")
-	f.Func("image", "", func(text string) error {
+	f.fileVar(&c.file, "with", "use the DaemonSets in FILE instead of those with the same name, or as\nnew ones; \"dsplan help diff\" has the rules for manifests")
+	f.funcVar("image", "NAME=IMAGE", "use this image for the container NAME; can be repeated", func(text string) error {
 		name, image, ok := strings.Cut(text, "=")
 		if !ok || name == "" || image == "" {
 			return errors.New("want container=image")
@@ -62,10 +63,10 @@ func (s *simulation) readInput(file string) (daemonSets, manifests []dump.Daemon
 			s.warn(nameOf(manifest) + " is not in " + s.origin() + ", so this is a first install, in which all nodes get their pod at once")
 		}
 	}
-	skipped := fmt.Errorf("-with %s: not simulated, because not selected: %s", name, strings.Join(others, ", "))
+	skipped := fmt.Errorf("%s %s: not simulated, because not selected: %s", s.spell("with"), name, strings.Join(others, ", "))
 	switch {
 	case len(manifests)+len(others) == 0:
-		s.report(fmt.Errorf("-with %s: has no DaemonSets", name))
+		s.report(fmt.Errorf("%s %s: has no DaemonSets", s.spell("with"), name))
 		return nil, nil
 	case len(manifests) == 0:
 		s.report(skipped)
@@ -82,7 +83,7 @@ func (s *simulation) readInput(file string) (daemonSets, manifests []dump.Daemon
 // merge replaces the DaemonSet of a manifest with the one that the server would store, and prints what that assumes.
 func (s *simulation) merge(live dump.DaemonSet, manifest *dump.DaemonSet) (err error) {
 	if manifest.Err != nil {
-		return fmt.Errorf("-with: %w", manifest.Err)
+		return fmt.Errorf("%s: %w", s.spell("with"), manifest.Err)
 	}
 	if manifest.Manifest == nil { // another dump has the whole spec
 		manifest.Objects.DaemonSet, err = diff.Apply(live.Objects.DaemonSet, manifest.Objects.DaemonSet)
@@ -127,8 +128,8 @@ func (c *change) apply(daemonSets, manifests []dump.DaemonSet) error {
 	slices.Sort(containers)
 	for _, to := range c.images {
 		if !slices.Contains(containers, to.container) {
-			return fmt.Errorf("-image %s=%s: no container has the name %q; the names are %s",
-				to.container, to.image, to.container, strings.Join(slices.Compact(containers), ", "))
+			return fmt.Errorf("%s %s=%s: no container has the name %q; the names are %s",
+				c.spell("image"), to.container, to.image, to.container, strings.Join(slices.Compact(containers), ", "))
 		}
 	}
 	return nil
