@@ -84,7 +84,7 @@ const (
 // details says which details are true for a node.
 type details [numDetails]bool
 
-func (s *weighed) details(a *answers) details {
+func (s *weighed) details(a *answers) details { //nolint:cyclop // one table
 	counted, reached, listedAsFailed := s.isCounted(), s.part == reachedPart, a.entries[inFailed].isListed()
 	downUntouched := s.Object != nil && s.isUntouched() && !s.works() // this says nothing about the daemon
 	return details{

@@ -29,41 +29,30 @@ const (
 func (c candidacy) isSpare() bool  { return c == spare || c == reachedSpare }
 func (c candidacy) isChosen() bool { return c >= chosenUnfit }
 
-// candidacy answers whether the open stage has chosen the node, or can choose it.
-func (s *weighed) candidacy() candidacy {
-	switch {
-	case !s.stage.chooses():
+// candidacy answers whether the open stage has chosen the node, or can choose it. The first rule that applies decides.
+func (s *weighed) candidacy() candidacy { //nolint:cyclop // one list of rules
+	if !s.stage.chooses() {
 		return noCandidate
-	case s.chosen:
-		return s.candidacyOfChosen()
-	case !s.isFit():
-		return noCandidate
-	case s.part == reachedPart && !s.Missing && !s.isNew():
-		return reachedSpare
 	}
-	return spare
-}
-
-func (s *weighed) candidacyOfChosen() candidacy {
-	switch {
+	started := s.part == reachedPart || s.gate == gateRequested
+	switch fit := s.testsTemplate() && (started || s.canStart() && !s.hasJustRejectedPull()); {
+	case !s.chosen && !fit:
+		return noCandidate
+	case !s.chosen && s.part == reachedPart && !s.Missing && !s.isNew():
+		return reachedSpare
+	case !s.chosen:
+		return spare
 	case s.evidence.isExcuse():
 		return chosenExcused
-	case !s.isFit():
+	case !fit:
 		return chosenUnfit
-	case !s.hasStarted():
+	case !started:
 		return chosenUnstarted
 	case s.isNew():
 		return chosenNew
 	}
 	return chosenStarted
 }
-
-// isFit reports whether the node can be a member.
-func (s *weighed) isFit() bool {
-	return s.testsTemplate() && (s.hasStarted() || s.canStart() && !s.hasJustRejectedPull())
-}
-
-func (s *weighed) hasStarted() bool { return s.part == reachedPart || s.gate == gateRequested }
 
 // testsTemplate is false for a node that only loses its pod.
 func (s *weighed) testsTemplate() bool {

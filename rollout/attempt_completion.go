@@ -24,7 +24,7 @@ func (c completion) isIncomplete() bool { return c == nodeIncomplete || c == nod
 func (c completion) isComplete() bool   { return c == nodeVacated || c == nodeUpdated }
 
 // completion answers how far the update is on the node. The first rule that applies decides.
-func (s *weighed) completion() completion {
+func (s *weighed) completion() completion { //nolint:cyclop // one list of rules
 	switch complete := s.hasSucceeded() && !s.evidence.isExcuse(); {
 	case complete && s.updated != nil:
 		return nodeUpdated

@@ -42,27 +42,20 @@ func (e evidence) isAboutPull() bool { return e == hinderedPull || e == failedPu
 func (e evidence) isExcuse() bool { return e == stillSick || e == toleratedFailure }
 
 // weigh answers what the node shows about the current template, and why. The first rule that applies decides.
-func (s *observed) weigh() (evidence, Reason) {
-	failure := s.failure()
-	switch {
+func (s *observed) weigh() (evidence, Reason) { //nolint:cyclop // one list of rules
+	switch failure, succeeded := s.failure(), s.hasSucceeded(); {
 	case s.verdict == verdictFailed:
 		return failedAnalysis, Reason(AnalysisFailed)
 	case s.pull == imageErrorCounts:
 		return failedPull, PullFailed
 	case s.isStillSick():
 		return stillSick, Sick
-	case s.isTolerated() && (cmp.Or(failure, s.overdue) != "" || !s.hasSucceeded()):
+	case s.isTolerated() && (cmp.Or(failure, s.overdue) != "" || !succeeded):
 		return toleratedFailure, Tolerated
 	case s.sharesOutage():
 		return nodeOutage, NodeDown
 	case failure != "":
 		return failedPod, failure
-	}
-	return s.weighWithoutFailure()
-}
-
-func (s *observed) weighWithoutFailure() (evidence, Reason) {
-	switch succeeded := s.hasSucceeded(); {
 	case s.overdue != "":
 		return noProgress, s.overdue
 	case s.pull != noPullProblem:

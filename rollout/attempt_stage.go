@@ -9,7 +9,7 @@ const (
 	notMember  standing = iota // no stage is open, or it does not need the node
 	sickMember                 // the node would be a member, but is still sick
 
-	// The stage does not wait for these members; see delaysStage.
+	// The stage does not wait for these members; see isOptional.
 	memberOptional         // the update is not complete there
 	memberOptionalUnjudged // the member lacks only PassedLabel
 
@@ -27,28 +27,22 @@ func (s standing) isMember() bool     { return s >= memberOptional }
 func (s standing) delaysStage() bool  { return s >= memberUpdating && s < memberBaked }
 func (s standing) lacksVerdict() bool { return s == memberUnjudged || s == memberOptionalUnjudged }
 
-// standing answers where the node stands in the open stage.
-func (s *weighed) standing(c completion) standing {
-	switch {
+// standing answers where the node stands in the open stage. The first rule that applies decides.
+func (s *weighed) standing(c completion) standing { //nolint:cyclop // one list of rules
+	switch ripe := c == nodeUpdated && !s.terms.Pending; {
 	case s.stage == nil || !s.belongsTo(s.stage):
 		return notMember
 	case s.evidence == stillSick:
 		return sickMember
 	case s.part == noPart || s.evidence.isExcuse():
 		return notMember
-	}
-	return s.standingOfMember(c)
-}
-
-func (s *weighed) standingOfMember(c completion) standing {
-	switch ripe, delays := c == nodeUpdated && !s.terms.Pending, s.delaysStage(); {
 	case ripe && s.verdict == verdictPassed:
 		return memberBaked
-	case ripe && delays:
-		return memberUnjudged
-	case ripe:
+	case ripe && s.isOptional():
 		return memberOptionalUnjudged
-	case !delays:
+	case ripe:
+		return memberUnjudged
+	case s.isOptional():
 		return memberOptional
 	case c == nodeUpdated && !s.terms.Until.IsZero():
 		return memberBaking
@@ -56,10 +50,10 @@ func (s *weighed) standingOfMember(c completion) standing {
 	return memberUpdating
 }
 
-// delaysStage is false for a member that joined with the new template, has only lost its pod, or gets its request last.
-func (s *observed) delaysStage() bool {
+// isOptional reports whether a member joined with the new template, has only lost its pod, or gets its request last.
+func (s *observed) isOptional() bool {
 	joinedUpdated := !s.stage.chooses() && s.isNew() && s.outdated == nil
-	return !joinedUpdated && !s.isVacated() && !s.yieldsGate()
+	return joinedUpdated || s.isVacated() || s.yieldsGate()
 }
 
 // isNew reports whether the node joined after the stage opened, or is missing, as a new node is in a stale cache.

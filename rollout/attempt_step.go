@@ -111,9 +111,14 @@ func (s *weighed) finalTerms() Terms {
 
 // countProgress returns what the node adds to the Progress of the update. If the pods do not tell whether the node is unavailable, it
 // also corrects u.UsesBudget.
-func (s *weighed) countProgress(u *NodeUpdate, result *policyResult) (p Progress) {
+func (s *weighed) countProgress(u *NodeUpdate, result *policyResult) (p Progress) { //nolint:cyclop // one list of exceptions
 	if result.eligible {
 		p = progressOf(s.Pods, &result.terms)
+	}
+	if s.Missing && s.Role != OnlyStable { // the update has yet to start there
+		p.Outdated = 1
+	} else if s.gate == gateRequested {
+		p.Outdated = 0
 	}
 	switch {
 	case s.isVacated() && s.hasSucceeded():
@@ -126,17 +131,5 @@ func (s *weighed) countProgress(u *NodeUpdate, result *policyResult) (p Progress
 			p.Unavailable, p.Complete, p.Pending = 1, 0, 0
 		}
 	}
-	p.Outdated = s.countOutdated(p.Outdated)
 	return p
-}
-
-// countOutdated corrects Progress.Outdated: a missing pod has yet to start its update, and a request has started it.
-func (s *observed) countOutdated(byPods int) int {
-	switch {
-	case s.Missing && s.Role != OnlyStable:
-		return 1
-	case s.gate == gateRequested:
-		return 0
-	}
-	return byPods
 }

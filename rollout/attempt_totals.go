@@ -19,7 +19,7 @@ type attemptTotals struct {
 	bakedAt           time.Time         // the last of these times, after Select
 }
 
-func (t *attemptTotals) add(p *policyResult, by int) {
+func (t *attemptTotals) countAnswers(p *policyResult, by int) {
 	t.nodes.add(&p.answers, by)
 	if p.pool != 0 {
 		t.addToPool(p, by)

@@ -30,7 +30,7 @@ func (t *Totals) countTerms(u *NodeUpdate, by int) {
 	p := u.policy
 	t.progress.add(&p.progress, by)
 	if p.hasAnswers {
-		t.attemptTotals.add(p, by)
+		t.countAnswers(p, by)
 	}
 	if !p.eligible || p.terms.Exempt {
 		return

@@ -64,15 +64,18 @@ func (s *simulation) staysSick(p rollout.Pod) bool {
 	case !p.Updated:
 		return false
 	case p.Health == rollout.NotReady:
-		return s.isBroken(p, nil) && !s.isRetried(p.Object, time.Minute)
+		return s.isBroken(p, nil) && !s.isRetried(p.Object, startGrace)
 	}
 	restarts := restartsOf(p.Object)
 	return restarts > 1 && s.clock().Sub(rollout.ReadyChanged(p.Object))/time.Duration(restarts) < s.deadline()
 }
 
+// startGrace is how long the kubelet can retry the start of a container. A judge does not import it from the engine.
+const startGrace = time.Minute
+
 // fails reports whether an updated pod is broken, and neither a retry nor a change of its node explains that.
 func (s *simulation) fails(p rollout.Pod, v *view) bool {
-	grace := time.Minute
+	grace := startGrace
 	if slices.ContainsFunc(slices.Concat(p.Object.Status.InitContainerStatuses, p.Object.Status.ContainerStatuses), canBlameRegistry) {
 		grace = s.deadline()
 	}

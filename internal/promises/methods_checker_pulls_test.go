@@ -47,13 +47,13 @@ func (k *checker) failsPull(s *site) bool {
 	return k.saw("a bad image", s.pull.state == imageError && lasts)
 }
 
-// canLackImage reports whether the node can have waited for its image for a minute.
+// canLackImage reports whether the node can have waited for its image for startGrace.
 func (k *checker) canLackImage(s *site) bool {
 	since, waits := k.firstPulls[s.name]
 	if s.pull != nil && (!waits || s.pull.created < since) {
 		since, waits = s.pull.created, true
 	}
-	return waits && k.now-since >= minute && s.outdated != nil && !s.hasPulled()
+	return waits && k.now-since >= startGrace && s.outdated != nil && !s.hasPulled()
 }
 
 // canToleratePull reports whether the node can have been tolerated in this sync. The status need not name it once the revision is stable.
