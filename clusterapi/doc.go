@@ -7,7 +7,7 @@
 // A controller has three parts. An [EventMapper] finds the DaemonSets that an informer event affects. A [Runner]
 // is their work queue. A [Driver] syncs each of them in three steps: it observes the cluster, computes a plan
 // with package daemonset, and applies the plan. The file example_test.go contains a complete controller.
-// Most users need only [NewDriver], [Config] and these three types, or just an adapter, which connects them.
+// Users of client-go or controller-runtime need only [Config], because their adapter connects the three parts.
 //
 // The files policy_*.go apply the parts of a plan that only a rollout policy has: the record, conditions, rollbacks, pulls, gate
 // requests and patches. The other files apply what the DaemonSet controller of Kubernetes writes; apply.go has the order.

@@ -1,19 +1,17 @@
 package daemonset
 
 import (
-	"errors"
 	"slices"
-
-	corev1 "k8s.io/api/core/v1"
 
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
-// This is the only file of the package that changes a record. A sync makes the next record in three steps:
+// This file puts the next record together, in four steps. policy_start.go and policy_pull_waits.go only compute values for it.
 //
-//  1. withOrder applies an abort or a retry to the stored record.
-//  2. evaluateNodes resumes that record or begins a new one, and advances it by what the nodes show.
-//  3. nextRecord adds what the plan itself does. finishPods stores the result.
+//  1. withOrder applies an abort or a retry to the stored record, when the objects are loaded.
+//  2. evaluateNodes resumes that record, or begins a new attempt.
+//  3. advanceRecord adds what the nodes show, by the rules in rollout/attempt_next.go.
+//  4. storeRecord adds what the plan itself does, and writes the result.
 
 // withOrder returns a stored record with the order applied, unless the record has it already. The hash is that of its revision.
 func withOrder(r rollout.Record, hash string, o order) rollout.Record {
@@ -33,21 +31,13 @@ func withOrder(r rollout.Record, hash string, o order) rollout.Record {
 	return r
 }
 
-// maxRounds limits the changes of the record for one stage in one plan. Only nodes with the same digest can make the rules undo each
-// other. The number is a multiple of the length of such cycles, so that the next plan ends with the same record.
-const maxRounds = 120
-
-// evaluateNodes also advances the record. Every plan begins with the stored record, because the write of the last one can have failed.
+// evaluateNodes evaluates the nodes with the stored record. Every plan begins with it, because the write of the last one can have failed.
 func (a *attempt) evaluateNodes() {
 	if !a.records.running || a.resumed.Version == 0 { // a new attempt depends on the pods and the time
 		a.resumed = a.firstRecord()
 	}
 	a.early = nil
-	record, changed := a.resumed, true
-	for rounds := maxRounds * (len(a.state.Rules.Stages) + 1); changed && rounds >= 0; rounds-- {
-		a.evaluateWith(record)
-		record, changed = a.totals.update.Advance(&a.rollout, a.allUpdates)
-	}
+	a.evaluateWith(a.resumed)
 }
 
 // firstRecord returns the record with which a plan begins: the stored one, or that of a new attempt.
@@ -83,25 +73,23 @@ func (a *attempt) newRecord(last *rollout.Record) rollout.Record {
 	return r
 }
 
-// finishPods ends the plan of an attempt, after all steps are taken.
-func (a *attempt) finishPods(plan *Plan, allowed int) {
-	if a.totals.changes == 0 {
-		a.planNextChange(plan, allowed)
-	}
-	a.planLeftovers(plan, a.keepsRequest, func(pull *corev1.Pod) bool { return a.keepsPull(plan, pull) })
-	next, rollsBack := a.nextRecord(plan), a.rollsBack()
-	if rollsBack && !a.state.Rules.KeepSpec {
-		a.planRollback(plan)
-	}
-	a.planRecord(plan, &next)
-	plan.Rollout = a.account(&next, rollsBack)
-	if text := a.reported.ineffective; text != "" { // only now, because it depends on the pace
-		plan.Warnings = append(plan.Warnings, a.ds.warning(IneffectivePolicy, errors.New(text)))
+// maxRounds limits the changes of the record for one stage in one plan. Only nodes with the same digest can make the rules undo each
+// other. The number is a multiple of the length of such cycles, so that the next plan ends with the same record.
+const maxRounds = 120
+
+// advanceRecord applies one rule at a time, and evaluates the nodes again, until the record no longer changes.
+func (a *attempt) advanceRecord() {
+	for range maxRounds * (len(a.state.Rules.Stages) + 1) {
+		next, changed := a.totals.update.Advance(&a.rollout, a.allUpdates)
+		if !changed {
+			return
+		}
+		a.evaluateWith(next)
 	}
 }
 
-// nextRecord returns the record to store: the advanced one, with what the plan does.
-func (a *attempt) nextRecord(plan *Plan) rollout.Record {
+// storeRecord adds to the advanced record what the plan does, and plans its write.
+func (a *attempt) storeRecord(plan *Plan) {
 	r := a.state.Record
 	if len(a.early) > 0 {
 		r.Early = slices.Concat(r.Early, a.early)
@@ -116,7 +104,8 @@ func (a *attempt) nextRecord(plan *Plan) rollout.Record {
 		reject(&r, a.revision.Hash)
 		r.Undone, r.UndoneOn = a.revision.Hash, failedNodes(&r)
 	}
-	return r
+	a.next = r
+	a.planRecord(plan, &a.next)
 }
 
 // beginUndo makes the previous revision stable again if it has one of these hashes. The revision that is undone is then no longer

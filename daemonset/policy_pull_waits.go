@@ -62,7 +62,8 @@ func (a *attempt) stillLacksPull(plan *Plan, name string) bool {
 	}
 	reason, _ := a.totals.update.Wait(&n.outcome.update)
 	canBeChosenAgain := a.now.Before(a.state.Record.PullWaits[name].Since.Add(2 * pulls.Retry))
-	return canBeChosenAgain || slices.Contains([]rollout.Reason{"", rollout.BudgetExhausted, rollout.TooManyUnavailable, rollout.GroupLimitReached}, reason)
+	waitsForBudget := slices.Contains([]rollout.Reason{rollout.BudgetExhausted, rollout.TooManyUnavailable, rollout.GroupLimitReached}, reason)
+	return canBeChosenAgain || reason == "" || waitsForBudget
 }
 
 // notePullPods adds the pull pods that are rejected or delayed. The nodes of the last record keep their place.

@@ -86,7 +86,7 @@ func (h *history) returnTo(revisions []*revision) {
 	h.makeKeptCurrent()
 }
 
-// isStillStable is false if the record can have missed an update. The pods must then confirm the stable revision first.
+// isStillStable reports whether the record has seen every update. Otherwise the pods must confirm the stable revision first.
 func (a *attempt) isStillStable(s *stable) bool {
 	isLater := func(r *revision) bool {
 		return r.number > a.records.newest.Attempt && !slices.Contains(s.hashes, r.hash)

@@ -2,15 +2,15 @@ package rollout
 
 import "time"
 
-// answers is what an attempt concludes about one node. Each question has a type, one function and a file of its own.
-// Totals count the answers, so that a plan need not visit all nodes.
+// answers is what an attempt concludes about one node. Each of the five questions has a type and one function, in the file that
+// its comment names. Totals count the answers, so that a plan need not visit all nodes.
 type answers struct {
 	completion completion // how far the update is on the node; attempt_completion.go
 	evidence   evidence   // what the node shows about the current template; attempt_evidence.go
 	standing   standing   // what the open stage waits for on the node; attempt_stage.go
 	candidacy  candidacy  // whether the open stage has chosen the node, or can choose it; attempt_choice.go
 	entries    entries    // what the record must remember about the node; attempt_entries.go
-	details    details
+	details    details    // what else a rule must count
 }
 
 // applyAttempt changes what a node needs to what the attempt allows there. The result contains the terms of the policy already.
@@ -33,10 +33,10 @@ type weighed struct {
 	evidence evidence
 	why      Reason // of the evidence; empty if the node has no problem
 	skipped  Reason // why Rules.SkipDown or Rules.SkipIneligible leaves out the node; usually empty
-	part     part
+	part     part   // whether the update needs the node, now that the evidence can excuse it
 }
 
-// answer asks each question. A question reads only the earlier answers that it gets as arguments.
+// answer asks each question. All can read the fields of weighed, and they get other answers as arguments.
 func (s *weighed) answer(r *policyResult) {
 	a := &r.answers
 	a.completion, a.evidence, a.candidacy = s.completion(), s.evidence, s.candidacy()
@@ -54,10 +54,10 @@ type detail uint8
 
 const (
 	// These details decide whether the revision becomes stable.
-	isCounted   detail = iota // the node belongs to the majority that a stable revision needs
-	isUnchanged               // the node is counted, and has no updated pod
-	isOutdated                // the node works and is eligible, but the update has not replaced its pod
-	isUnproven                // Rules.MaxFailed waits for the result on the node
+	isCounted       detail = iota // the node belongs to the majority that a stable revision needs
+	lacksUpdatedPod               // the node is counted, and has no updated pod
+	isOutdated                    // the node works and is eligible, but the update has not replaced its pod
+	isUnproven                    // Rules.MaxFailed waits for the result on the node
 
 	// These details decide how much of the budget is left.
 	isDisrupted     // the node is reached and not complete, or has a request
@@ -69,6 +69,7 @@ const (
 	isOverdue    // the update waits for the node, and makes no progress there
 	needsHelp    // the update waits for the node, which fails, is down or overdue, has a broken updated pod or gets no pod
 	canRetry     // the node is in Record.Failed, and its next pod tests the template again
+	isWithoutPod // the node has no pod at all, and should get an updated one; see Record.Awaited
 	isTolerable  // Record.Tolerated can take the node
 	failsExcused // the update does not work on the node, without blame for the template
 
@@ -86,12 +87,12 @@ type details [numDetails]bool
 
 func (s *weighed) details(a *answers) details { //nolint:cyclop // one table
 	counted, reached, listedAsFailed := s.isCounted(), s.part == reachedPart, a.entries[inFailed].isListed()
-	downUntouched := s.Object != nil && s.isUntouched() && !s.works() // this says nothing about the daemon
+	downWithOldPod := s.Object != nil && s.isUntouched() && !s.works() // this says nothing about the daemon
 	return details{
-		isCounted:   counted,
-		isUnchanged: counted && s.updated == nil,
-		isOutdated:  s.works() && s.Eligible && (s.outdated != nil && !s.evidence.isExcuse() || s.Missing && !s.hasTurn()),
-		isUnproven:  s.isUnproven(),
+		isCounted:       counted,
+		lacksUpdatedPod: counted && s.updated == nil,
+		isOutdated:      s.works() && s.Eligible && (s.outdated != nil && !s.evidence.isExcuse() || s.Missing && !s.hasTurn()),
+		isUnproven:      s.isUnproven(),
 
 		isDisrupted:     reached && !a.completion.isComplete() && !s.lacksFirstPod() || s.gate == gateRequested,
 		isHeld:          s.isHeld(),
@@ -101,8 +102,9 @@ func (s *weighed) details(a *answers) details { //nolint:cyclop // one table
 		isOverdue:    s.isOverdue(),
 		needsHelp:    listedAsFailed || s.needsHelp(a.completion),
 		canRetry:     listedAsFailed && s.Object != nil && s.outdated == nil,
+		isWithoutPod: s.isWithoutPod() && !s.isExempt(),
 		isTolerable:  s.isTolerable(),
-		failsExcused: s.evidence == stillSick || a.entries[inTolerated] == stays && !downUntouched,
+		failsExcused: s.evidence == stillSick || a.entries[inTolerated] == stays && !downWithOldPod,
 
 		isDesired:       s.Eligible || reached,
 		isNeeded:        s.isNeeded(),

@@ -18,10 +18,9 @@ const (
 
 	// These nodes are in Record.Chosen.
 	chosenUnfit     // the node can no longer be a member, and leaves the list
-	chosenExcused   // the node is sick or tolerated; it is no member, but stays in the list
 	chosenUnstarted // the member is not reached, so that the stage can still give it up
-	chosenNew       // the update has started on the member, which is new
 	chosenStarted   // the update has started on the member, which is not new
+	chosenOther     // the started member is new; or the node is sick or tolerated, and no member
 
 	numCandidacies
 )
@@ -38,23 +37,23 @@ func (s *weighed) candidacy() candidacy { //nolint:cyclop // one list of rules
 	switch fit := s.testsTemplate() && (started || s.canStart() && !s.hasJustRejectedPull()); {
 	case !s.chosen && !fit:
 		return noCandidate
-	case !s.chosen && s.part == reachedPart && !s.Missing && !s.isNew():
+	case !s.chosen && s.part == reachedPart && !s.Missing && !s.joinedInStage():
 		return reachedSpare
 	case !s.chosen:
 		return spare
 	case s.evidence.isExcuse():
-		return chosenExcused
+		return chosenOther
 	case !fit:
 		return chosenUnfit
 	case !started:
 		return chosenUnstarted
-	case s.isNew():
-		return chosenNew
+	case s.joinedInStage():
+		return chosenOther
 	}
 	return chosenStarted
 }
 
-// testsTemplate is false for a node that only loses its pod.
+// testsTemplate reports whether the update needs the node, and gives it the new template. It is false if the node only loses its pod.
 func (s *weighed) testsTemplate() bool {
 	return s.part != noPart && !s.evidence.isExcuse() && (s.Role != OnlyStable || s.desired == 0)
 }
@@ -70,7 +69,7 @@ func (s *observed) canStart() bool {
 	if s.outdated == nil { // a chosen node is being repaired
 		return s.chosen
 	}
-	return s.oldBroken && !s.isStable(s.outdated)
+	return s.oldBroken && !s.hasStableHash(s.outdated)
 }
 
 // isNeeded is true for all nodes that test the template. In a pool, only members and working nodes count, so that a pool
@@ -89,8 +88,8 @@ func (s *weighed) merits() merits {
 	if !s.stage.chooses() {
 		return merits{}
 	}
-	doubtful := s.works() && s.outdated != nil && s.outdated.Health == NotReady && s.isStable(s.outdated)
-	return merits{isNew: s.isNew(), reached: s.part == reachedPart, doubtful: doubtful}
+	doubtful := s.works() && s.outdated != nil && s.outdated.Health == NotReady && s.hasStableHash(s.outdated)
+	return merits{isNew: s.joinedInStage(), reached: s.part == reachedPart, doubtful: doubtful}
 }
 
 // pool returns the pool of the node in the open stage. It is zero without Stage.PerLabel, and for a removed node.

@@ -48,10 +48,10 @@ type part uint8
 const (
 	noPart      part = iota // the update can be complete without the node
 	laterPart               // the update needs the node, and has not reached it
-	reachedPart             // the node is reached, and counts for every limit until it is complete
+	reachedPart             // the node is reached and not exempt, so it counts for every limit until it is complete
 )
 
-// findPart includes a held node, because it can keep all others from getting a request.
+// findPart returns the part of the node. A held node takes part, because it can keep all others from getting a request.
 func (s *weighed) findPart() part {
 	switch {
 	case s.isExempt():
@@ -81,12 +81,13 @@ func (s *observed) whySkipped() Reason {
 	return ""
 }
 
-// isCounted includes nodes that are down without a pod, unless they are still joining the cluster.
+// isCounted reports whether the node counts for the majority that makes a revision stable. A node that is down without a pod
+// counts too, unless it is still joining the cluster.
 func (s *observed) isCounted() bool {
 	if s.Object == nil || s.Role == OnlyStable {
 		return false
 	}
-	return s.Eligible || len(s.Pods) > 0 || s.outage != nil && !s.isNew()
+	return s.Eligible || len(s.Pods) > 0 || s.outage != nil && !s.joinedInStage()
 }
 
 // comesOrGoes returns why the end of the update need not wait for the node; empty if it must. In a large cluster, some node is
@@ -97,7 +98,7 @@ func (s *weighed) comesOrGoes() Reason {
 	case s.Object == nil:
 		return NodeRemoved
 	case p != nil && p.Health == NotReady && s.hasCome(s.startsBy(p)):
-	case s.hasJoined() && !s.hasCome(s.Object.CreationTimestamp.Add(s.deadline())):
+	case s.joinedInAttempt() && !s.hasCome(s.Object.CreationTimestamp.Add(s.deadline())):
 		return NodeNew
 	}
 	return ""
@@ -109,7 +110,8 @@ func (s *weighed) needsHelp(c completion) bool {
 		c.isIncomplete() && (s.outage != nil || !s.Eligible || s.hangs())
 }
 
-// keepsFailingPod is false for a pod that has ended. A controller replaces it again and again, and the account would change each time.
+// keepsFailingPod reports whether the update fails on the node, and its pod has not ended. A controller replaces an ended pod again
+// and again, and the account would change each time.
 func (s *weighed) keepsFailingPod() bool {
 	fails := s.evidence.isAgainst() || (s.newBroken || s.evidence.isExcuse()) && s.part != noPart
 	return fails && (s.updated == nil || s.updated.Object.Status.Phase != corev1.PodFailed)

@@ -1,6 +1,6 @@
 package rollout
 
-// list names a field of the Record that remembers nodes. Record.Chosen has its own question; see candidacy.
+// list names a field of the Record that the nodes fill. Record.Chosen has its own question; see candidacy.
 type list uint8
 
 const (
@@ -13,7 +13,6 @@ const (
 	inBaked
 	inTolerated
 	inFailed
-	inAwaited
 	numLists
 )
 
@@ -22,7 +21,7 @@ type entry uint8
 
 const (
 	absent  entry = iota // the list has nothing to do with the node
-	mayJoin              // the node belongs in the list if other nodes confirm that
+	mayJoin              // the node joins only if a condition on all nodes holds; see sickEntry, outageEntry and unsteadyEntry
 	joins                // the node belongs in the list, and is not there
 	stays                // the node belongs in the list, and is there
 	leaves               // the node is in the list, and no longer belongs there
@@ -46,17 +45,26 @@ func (s *weighed) entries(a *answers) entries {
 		inBaked:      s.bakedEntry(a),
 		inTolerated:  s.toleratedEntry(),
 		inFailed:     s.failedEntry(a.completion),
-		inAwaited:    joinsIf(s.isWithoutPod() && !s.isExempt()),
 	}
 }
 
 // joinsIf returns the entry of a node that is not listed.
-func joinsIf(belongs bool) entry { return [...]entry{absent, joins}[toInt(belongs)] }
+func joinsIf(belongs bool) entry { //nolint:revive // a fact about the node
+	if belongs {
+		return joins
+	}
+	return absent
+}
 
 // staysIf returns the entry of a listed node.
-func staysIf(belongs bool) entry { return [...]entry{leaves, stays}[toInt(belongs)] }
+func staysIf(belongs bool) entry { //nolint:revive // a fact about the node
+	if belongs {
+		return stays
+	}
+	return leaves
+}
 
-// earlyEntry never joins, because the plan that deletes the pod adds the node.
+// earlyEntry keeps a node until it has a pod. The plan that deletes its old pod adds the node.
 func (s *weighed) earlyEntry() entry {
 	if !inSet(s.attempt.Record.Early, s.digest) {
 		return absent
@@ -64,7 +72,7 @@ func (s *weighed) earlyEntry() entry {
 	return staysIf(s.updated == nil && s.outdated == nil)
 }
 
-// sickEntry lets a suspect join if the undo fails there too, provided that it works on another node.
+// sickEntry lists sick nodes. A suspect on which the trusted revision fails too may join, if that revision works on another node.
 func (s *weighed) sickEntry() entry {
 	switch {
 	case s.sick && s.wasSick():
@@ -80,7 +88,7 @@ func (s *weighed) sickEntry() entry {
 func (a *answers) isSick() bool  { return a.entries[inSick] == joins || a.wasSick() }
 func (a *answers) wasSick() bool { return a.entries[inSick] == stays }
 
-// suspectEntry keeps a node whose pod was broken before the undo, until the node works or is sick.
+// suspectEntry lists a node whose broken pod a trusted revision replaces, until the node works or is sick.
 func (s *weighed) suspectEntry() entry {
 	switch {
 	case s.sick || s.onTrial:
@@ -91,7 +99,8 @@ func (s *weighed) suspectEntry() entry {
 	return joinsIf(s.works() && s.oldBroken)
 }
 
-// outageEntry joins for an untouched node that became unreachable at a new time. The other untouched nodes may join.
+// outageEntry adds the time at which an untouched node became unreachable. The other untouched nodes may join, so that
+// noteOutage knows the share.
 func (s *weighed) outageEntry() entry {
 	switch {
 	case !s.tolerates() || s.Object == nil || !s.isUntouched():
@@ -102,7 +111,7 @@ func (s *weighed) outageEntry() entry {
 	return mayJoin
 }
 
-// unsteadyEntry lets an untouched node join only if its pod keeps the update from continuing.
+// unsteadyEntry lists a node whose pod has become ready again. An untouched one may join, if old pods block the update.
 func (s *weighed) unsteadyEntry() entry {
 	switch _, listed := s.unsteadySince(); {
 	case listed:
@@ -113,7 +122,7 @@ func (s *weighed) unsteadyEntry() entry {
 	return joinsIf(s.becameReadyAgain())
 }
 
-// bakedEntry leaves if the template can have harmed the node since it baked.
+// bakedEntry lists a chosen node that has baked, until the template can have harmed it.
 func (s *weighed) bakedEntry(a *answers) entry {
 	harmed := s.evidence.isAgainst() || s.evidence.isExcuse() || s.wentDownEarly()
 	if inSet(s.attempt.Record.Baked, s.digest) {
@@ -122,7 +131,7 @@ func (s *weighed) bakedEntry(a *answers) entry {
 	return joinsIf(!harmed && a.candidacy.isChosen() && (a.standing == memberBaked || a.standing.lacksVerdict()))
 }
 
-// toleratedEntry never joins, because the list takes all nodes with the detail isTolerable or none.
+// toleratedEntry keeps a node until it works or is sick. The list takes either all nodes with the detail isTolerable, or none.
 func (s *weighed) toleratedEntry() entry {
 	if !s.tolerates() || !inSet(s.attempt.Record.Tolerated, s.digest) {
 		return absent
@@ -130,7 +139,7 @@ func (s *weighed) toleratedEntry() entry {
 	return staysIf(!s.evidence.isFor() && s.evidence != stillSick)
 }
 
-// failedEntry leaves only for a working pod, or a pull that has succeeded.
+// failedEntry lists a failing node, until it has a working pod or its pull has succeeded.
 func (s *weighed) failedEntry(c completion) entry {
 	if !inSet(s.attempt.Record.Failed, s.digest) {
 		return joinsIf(s.evidence.isAgainst())

@@ -92,7 +92,7 @@ func (s *observed) isBroken(p *Pod) bool {
 		return s.hasCome(kube.Later(s.startsBy(p), s.nodeGraceEnd(p)))
 	case p.Health == NotReady:
 		return s.hasCome(BrokenAt(p.Object, s.deadline()))
-	case !s.isStable(p): // a kubelet can report a ready pod while that pod keeps the node down
+	case !s.hasStableHash(p): // a kubelet can report a ready pod while that pod keeps the node down
 		return s.isLost()
 	}
 	return false
@@ -149,7 +149,7 @@ func (s *observed) sharesOutage() bool {
 	})
 }
 
-// isTolerated is false for an outdated pod alone, which must stay in the budget, unless its pull is blocked.
+// isTolerated reports whether Record.Tolerated excuses the node. An untouched node must stay in the budget, unless its pull is blocked.
 func (s *observed) isTolerated() bool {
 	return s.tolerates() && (!s.isUntouched() || s.pull == pullBlocked && !s.isHeld()) && inSet(s.attempt.Record.Tolerated, s.digest)
 }
@@ -167,7 +167,7 @@ func (s *weighed) isTolerable() bool {
 // wait for nodes that have joined since the attempt began, because a large cluster always has some.
 func (s *weighed) isUnproven() bool {
 	switch a := s.attempt; {
-	case a.Rules.MaxFailed == nil, a.Record.Stable == "", !s.onTrial, s.part != reachedPart, s.Object == nil, s.hasJoined():
+	case a.Rules.MaxFailed == nil, a.Record.Stable == "", !s.onTrial, s.part != reachedPart, s.Object == nil, s.joinedInAttempt():
 		return false
 	case s.evidence == noResult:
 		return s.updated != nil || s.Eligible && !s.ShuttingDown

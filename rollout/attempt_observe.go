@@ -11,7 +11,8 @@ import (
 	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
-// observed is what the objects and the record say about one node, whoever is to blame for it. Only observe sets its fields.
+// observed is what the objects and the record say about one node, whoever is to blame for it. Only observe sets its fields,
+// except that hasCome sets recheck.
 type observed struct {
 	*Node
 	now     time.Time
@@ -65,13 +66,6 @@ func (in *Input) observe(n *Node, terms *Terms) observed {
 	s.sick, s.overdue, s.pull = s.isSick(), s.whyOverdue(), s.findPullProblem()
 	return s
 }
-
-// A person or a program gives its verdict on an updated pod with one of these labels. The value is the hash of the revision, and
-// other values have no effect. FailedLabel takes precedence. See Rules.Analysis.
-const (
-	PassedLabel = "daemonplan.dev/passed"
-	FailedLabel = "daemonplan.dev/failed"
-)
 
 // verdict is the result of the analysis of an updated pod.
 type verdict uint8
@@ -138,7 +132,8 @@ func (s *observed) belongsTo(stage *Stage) bool {
 // endsRepair reports whether the node needs the current template, because a repair would delete a stable pod again.
 func (s *observed) endsRepair() bool { return s.Missing && s.downBefore() && !s.unreachable() }
 
-// isReached ignores taints, because a node gets them when a new pod takes it down.
+// isReached reports whether the attempt can be the cause of a problem on the node. It ignores taints,
+// because a node gets them when a new pod takes it down.
 func (s *observed) isReached() bool {
 	switch {
 	case s.terms.Exempt, s.downBefore(), s.waitsToBeAdded(), !s.chosen && s.downUntouched():
@@ -178,8 +173,8 @@ func (s *observed) readyChanged() time.Time {
 	return time.Time{}
 }
 
-// hasJoined reports whether the node, which must exist, is younger than the attempt.
-func (s *observed) hasJoined() bool {
+// joinedInAttempt reports whether the node, which must exist, is younger than the attempt.
+func (s *observed) joinedInAttempt() bool {
 	return s.Object.CreationTimestamp.After(s.attempt.Record.Started)
 }
 
@@ -201,7 +196,7 @@ func (s *observed) hasSucceeded() bool {
 	return runs && s.verdict != verdictFailed && !s.isHeld() || s.isVacated() && s.desired > 0
 }
 
-func (s *observed) isStable(p *Pod) bool {
+func (s *observed) hasStableHash(p *Pod) bool {
 	return !p.Updated && slices.Contains(s.attempt.StableHashes, p.hash())
 }
 

@@ -76,6 +76,13 @@ func (m Method) and(o Method) Method {
 	return Method{PrePull: m.PrePull || o.PrePull, Gate: cmp.Or(m.Gate, o.Gate), InPlace: m.InPlace || o.InPlace}
 }
 
+// A person or a program gives its verdict on an updated pod with one of these labels. The value is the hash of the revision, and
+// other values have no effect. FailedLabel takes precedence. See Rules.Analysis.
+const (
+	PassedLabel = "daemonplan.dev/passed"
+	FailedLabel = "daemonplan.dev/failed"
+)
+
 // DefaultDeadline is how long a pod can be not ready without a FailureLimit, before it counts as broken.
 const DefaultDeadline = 5 * time.Minute
 
@@ -86,7 +93,7 @@ func (r *Rules) isZero() bool {
 
 func (r *Rules) and(o *Rules) Rules {
 	stages := slices.Concat(r.Stages, o.Stages)
-	slices.SortStableFunc(stages, func(a, b *Stage) int { return toInt(b.Canary) - toInt(a.Canary) })
+	slices.SortStableFunc(stages, func(a, b *Stage) int { return trueFirst(a.Canary, b.Canary) })
 	return Rules{
 		Stages: stages, Approval: cmp.Or(r.Approval, o.Approval), MaxFailed: cmp.Or(r.MaxFailed, o.MaxFailed),
 		SkipDown: r.SkipDown || o.SkipDown, SkipIneligible: r.SkipIneligible || o.SkipIneligible,

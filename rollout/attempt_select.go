@@ -53,7 +53,10 @@ func (t *Totals) allowLast(a *Attempt, q *quotas) (repeatedPulls int) {
 		t.allow(b, LimitReached, t.rankQuota(q, b), &q.ordinary, q.afterReached.group(b.group), &q.afterReached.all)
 	}
 	t.allowOutOfTurn(a, q)
-	retries := quota{toInt(t.pace.Partition < AllNodes) * math.MaxInt, t.pace.Reason}
+	retries := quota{math.MaxInt, t.pace.Reason}
+	if t.pace.Partition == AllNodes {
+		retries.nodes = 0
+	}
 	for _, b := range t.buckets {
 		repeatedPulls += t.allow(b, limitPull, &retries)
 	}
@@ -102,7 +105,7 @@ func (t *Totals) whyBeforeTurn(a *Attempt, start quota) Reason {
 // workingNodesWait reports whether nodes with an available pod can update before a sick one. They cannot behind a stage that has
 // only sick members.
 func (t *Totals) workingNodesWait() bool {
-	onlySickMembers := t.nodes.members() > 0 && t.nodes.awaited()+t.nodes.standing[memberBaked] == 0
+	onlySickMembers := t.nodes.members() > 0 && t.nodes.delayingStage()+t.nodes.standing[memberBaked] == 0
 	return t.needStep(LimitBudget, LimitReserved) || t.needStep(LimitTurn) && !onlySickMembers
 }
 

@@ -52,12 +52,12 @@ func (s *weighed) standing(c completion) standing { //nolint:cyclop // one list 
 
 // isOptional reports whether a member joined with the new template, has only lost its pod, or gets its request last.
 func (s *observed) isOptional() bool {
-	joinedUpdated := !s.stage.chooses() && s.isNew() && s.outdated == nil
+	joinedUpdated := !s.stage.chooses() && s.joinedInStage() && s.outdated == nil
 	return joinedUpdated || s.isVacated() || s.yieldsGate()
 }
 
-// isNew reports whether the node joined after the stage opened, or is missing, as a new node is in a stale cache.
-func (s *observed) isNew() bool {
+// joinedInStage reports whether the node joined after the stage opened, or is missing, as a new node is in a stale cache.
+func (s *observed) joinedInStage() bool {
 	return s.Object == nil || s.Object.CreationTimestamp.After(s.attempt.Record.Opened)
 }
 
@@ -100,7 +100,7 @@ func (t *Totals) poolsPhase(a *Attempt) (phase Phase) {
 // membersPhase is stagePhase for a stage that has all members, while no node fails.
 func (t *Totals) membersPhase(a *Attempt) Phase {
 	// If the stage has only new nodes, one of them must have baked.
-	baked := t.nodes.awaited() == 0 && (t.nodes.standing[memberBaked] > 0 || t.nodes.details[runsNewTemplate] == 0)
+	baked := t.nodes.delayingStage() == 0 && (t.nodes.standing[memberBaked] > 0 || t.nodes.details[runsNewTemplate] == 0)
 	switch {
 	case !baked && t.nodes.onlyLacksVerdicts():
 		return AwaitingAnalysis

@@ -97,7 +97,7 @@ func (s *observed) needsRepair() bool {
 
 // expectsRecovery reports whether a node went down during the attempt with a pod that is known to work.
 func (s *observed) expectsRecovery() bool {
-	return s.isStable(s.outdated) && s.Eligible && !s.downBefore()
+	return s.hasStableHash(s.outdated) && s.Eligible && !s.downBefore()
 }
 
 // finalTerms returns the terms of the policy, with what the rules add.

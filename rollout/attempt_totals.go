@@ -27,7 +27,7 @@ func (t *attemptTotals) countAnswers(p *policyResult, by int) {
 	if p.completion.isLeftOut() {
 		t.leftOut.count(p, by)
 	}
-	if p.entries[inAwaited] == joins {
+	if p.details[isWithoutPod] {
 		t.withoutPod.count(p, by)
 	}
 	if p.details[needsHelp] {
@@ -94,13 +94,13 @@ func sum[Answer ~uint8](nodes []int, matches func(Answer) bool) (total int) {
 	return total
 }
 
-func (c *counts) updated() int     { return c.completion[nodeUpdated] }
-func (c *counts) incomplete() int  { return sum(c.completion[:], completion.isIncomplete) }
-func (c *counts) failing() int     { return sum(c.evidence[:], evidence.isAgainst) }
-func (c *counts) failedPulls() int { return sum(c.evidence[:], evidence.isAboutPull) }
-func (c *counts) members() int     { return sum(c.standing[:], standing.isMember) }
-func (c *counts) awaited() int     { return sum(c.standing[:], standing.delaysStage) }
-func (c *counts) spares() int      { return sum(c.candidacy[:], candidacy.isSpare) }
+func (c *counts) updated() int       { return c.completion[nodeUpdated] }
+func (c *counts) incomplete() int    { return sum(c.completion[:], completion.isIncomplete) }
+func (c *counts) failing() int       { return sum(c.evidence[:], evidence.isAgainst) }
+func (c *counts) failedPulls() int   { return sum(c.evidence[:], evidence.isAboutPull) }
+func (c *counts) members() int       { return sum(c.standing[:], standing.isMember) }
+func (c *counts) delayingStage() int { return sum(c.standing[:], standing.delaysStage) }
+func (c *counts) spares() int        { return sum(c.candidacy[:], candidacy.isSpare) }
 
 // manyExcused reports whether the update does not work on so many excused nodes that the daemon is the cause, and not the nodes.
 func (c *counts) manyExcused() bool {

@@ -16,17 +16,25 @@
 //
 // # The code
 //
-// The files have three layers.
+// The files have three layers:
 //
-//   - Files without a prefix have the rules of Kubernetes. [Input.Evaluate] in evaluate.go gives each node a step and a [Limit].
-//     [Totals] count the nodes of each limit, and select.go decides how many of them can go now. decide.go shows the order.
+//   - Files without a prefix have the rules of Kubernetes. [Input.Evaluate] in evaluate.go gives each node a step and a [Limit],
+//     whose list includes the limits of policies. [Totals] count the nodes of each limit, and select.go decides how many can go now.
 //   - The files policy*.go apply the two functions of a [Policy], which have no memory.
 //   - The files attempt*.go apply its [Rules], such as stages and failure limits, which need a [Record].
 //
-// In an [Attempt], attempt_observe.go reads a node, and the node then answers the questions in attempt_answers.go. Totals count the
-// answers. Three things follow from these counts: the next record in attempt_next.go, the nodes that can go in
-// attempt_select.go, and the phase in attempt_account.go.
+// The files pod*.go read the status of a pod for all layers.
 //
-// Two words occur everywhere. A revision is on trial until it has worked on most nodes; only then is it trusted, and needs no
-// stages. A node is reached if the attempt can be the cause of a problem there.
+// In an [Attempt], attempt_observe.go reads a node. The node then answers the five questions in attempt_answers.go, and adds a few
+// details that fit no question. Totals count both. Three things follow from these counts: the next record in attempt_next.go, the
+// nodes that can go in attempt_select.go, and the phase in attempt_account.go.
+//
+// The code of attempts uses these words:
+//
+//   - A revision is on trial until it has worked on most nodes. Then it is trusted, and needs no stages.
+//   - It is the turn of a node if it is a member of the open stage, or of a passed one. A member has baked when its updated
+//     pod has been ready for the bake time.
+//   - A node is untouched while it has only an outdated pod, and reached if the attempt can be the cause of a problem there.
+//   - A pod is broken if it has had all the time that it gets. A node is sick if that was so before the update touched it.
+//   - A node is excused if it is sick, or if Rules.Tolerate covers its failure. It is held while a gate works on it.
 package rollout

@@ -30,7 +30,7 @@ const (
 	StepNone   Step = iota // the node has no outdated pod
 	StepWait               // the node cannot update yet
 	StepDelete             // delete the outdated pod
-	StepSurge              // create an updated pod next to the outdated one
+	StepSurge              // create an updated pod next to the outdated one, or a missing pod with LimitMissing
 )
 
 // Limit says what limits the number of nodes that take a step at the same time. [Totals.Select] has the quotas of each limit.
@@ -39,8 +39,8 @@ type Limit uint8
 // The limits.
 const (
 	LimitNone    Limit = iota // every node takes the step at once
-	LimitPolicy               // only a policy can delay the step, because it costs no availability
-	LimitBudget               // maxUnavailable or maxSurge
+	LimitPolicy               // the step costs no availability and needs no budget, so only a pause, partition or rank can delay it
+	LimitBudget               // maxUnavailable for the delete of an available pod, or maxSurge for a create
 	LimitInPlace              // what the steps of LimitBudget leave of maxSurge; unrelated to Method.InPlace
 	LimitSurplus              // the number of available pods beyond the desired number
 

@@ -1,8 +1,6 @@
 package rollout
 
 import (
-	"slices"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -46,7 +44,7 @@ func startGraceEnd(pod *corev1.Pod, deadline time.Duration) time.Time {
 			if crashes > 1 {
 				return time.Time{}
 			}
-			if blamesRegistry(c.State.Waiting) { // a long pull can fail late, and shows the error until its retry has ended
+			if pulls.BlamesRegistry(c.State.Waiting) { // a long pull can fail late, and shows the error until its retry has ended
 				grace = deadline
 			}
 			if ended := c.State.Terminated; ended != nil && ended.ExitCode == 0 { // the next pull begins after an init container
@@ -55,19 +53,6 @@ func startGraceEnd(pod *corev1.Pod, deadline time.Duration) time.Time {
 		}
 	}
 	return since.Add(grace)
-}
-
-// blamesRegistry reports whether a pull has failed because of the network or the registry, and not because of the image. Each
-// phrase contains a space, which the name of an image cannot.
-func blamesRegistry(w *corev1.ContainerStateWaiting) bool {
-	if w == nil || !slices.Contains([]string{"ErrImagePull", "ImagePullBackOff", "RegistryUnavailable"}, w.Reason) {
-		return false
-	}
-	message := strings.ToLower(w.Message)
-	return slices.ContainsFunc([]string{
-		"i/o timeout", "handshake timeout", "deadline exceeded", "connection reset", "connection refused", "unexpected eof", "pull qps exceeded",
-		"too many requests", "internal server error", "bad gateway", "service unavailable", "gateway time", "registry is unavailable",
-	}, func(phrase string) bool { return strings.Contains(message, phrase) })
 }
 
 // endedByShutdown reports whether the kubelet has ended or rejected the pod because its node shuts down.

@@ -82,7 +82,7 @@ type Progress struct {
 	Failed      int // Terms.Failed is true
 	Canaries    int // Terms.Rank is below zero
 
-	// Attempt is Input.Attempt, and can be nil. Its method IsWayBack says whether the update returns to a stable revision.
+	// Attempt is Input.Attempt, and can be nil. Its method IsWayBack is true for a trusted revision: in an undo, and at the end of an update.
 	Attempt *Attempt
 }
 

@@ -2,14 +2,13 @@ package rollout
 
 import (
 	"cmp"
-	"math"
 	"slices"
 	"time"
 )
 
 // This file lets the Pace of a policy restrict the quotas of Select.
 
-// Pace returns the result of Policy.Update in the last call of Select.
+// Pace returns the result of Policy.Update in the last call of Select. It includes the stop of a failed or rejected attempt.
 func (t *Totals) Pace() Pace { return t.pace }
 
 // readPace asks the policy for its pace. An attempt can stop the update, whatever that pace is.
@@ -48,24 +47,6 @@ func (t *Totals) applyPace(in *Input, q *quotas) {
 	if t.reserved+t.nodes.details[isHeld] > 0 {
 		q.forReserved = t.budgetOf(left+t.reserved, t.unavailable-t.reserved, func(b *bucket) int { return b.unavailable - b.reserved })
 	}
-}
-
-// budget says how many more nodes can become unavailable, in all and in each group.
-type budget struct {
-	all    quota
-	groups map[string]*quota // nil without Pace.PerGroup
-	none   quota             // for groups without a limit
-}
-
-func (b *budget) group(name string) *quota {
-	b.none.nodes = math.MaxInt
-	return cmp.Or(b.groups[name], &b.none)
-}
-
-// use counts nodes of a group that become unavailable.
-func (b *budget) use(group string, nodes int) {
-	b.all.nodes -= nodes
-	b.group(group).nodes -= nodes
 }
 
 // budgetOf restricts what the update strategy leaves by Pace.Budget and Pace.PerGroup.

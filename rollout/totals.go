@@ -8,8 +8,8 @@ import (
 
 // Totals adds up what all nodes need from an update. The zero value is that of no nodes.
 //
-// Callers use it as [Decide] does: Add or Remove nodes, call Select once, and then Take the steps in order of node name.
-// Wait, Pace and Account read the result of Select.
+// Callers use it as [Decide] does: Add or Remove nodes, call Select once, Take the steps in order of node name, and then read the result.
+// An [Attempt] also needs a stored record, which package daemonset keeps.
 type Totals struct {
 	usesBudget int       // nodes that use the budget
 	available  int       // nodes with an available pod; only updates with surge count them

@@ -40,7 +40,7 @@ func WaitOf(c *corev1.ContainerStatus) Wait {
 	return WaitFor(c.State.Waiting.Reason)
 }
 
-// HasImage reports whether the kubelet got as far as the runtime. CRI-O refuses an unknown command before there is an image ID.
+// HasImage reports whether the node has the image of the container. CRI-O refuses an unknown command before there is an image ID.
 func HasImage(c *corev1.ContainerStatus) bool {
 	return c.ImageID != "" || c.State.Waiting != nil && c.State.Waiting.Reason == "CreateContainerError"
 }

@@ -16,7 +16,7 @@ const MaxWaits = 100
 
 // Grace is how long the kubelet can retry a failed pull, or another error at the start of a container. After it, an updated pod
 // is broken, and a pull pod stalls the update. Errors of the registry or the network get a whole deadline instead.
-// The judges have their own copies: startGrace in package simulate, and in internal/promises.
+// docs/blame.md and docs/updates.md state the value. The judges in simulate and internal/promises have their own startGrace.
 const Grace = time.Minute
 
 // Retry is the age at which a rejected pull pod is replaced, and at which a running one counts as delayed.
@@ -73,4 +73,20 @@ func (e Error) IsAboutImage() bool {
 		"not found", "manifest unknown", "name unknown", "does not exist", "no such image", "no match for platform", "no matching manifest",
 		"no image", "unauthorized", "authentication required", "access denied", "denied: ", "403 forbidden",
 	}, func(phrase string) bool { return strings.Contains(cause, phrase) })
+}
+
+// BlamesRegistry reports whether a pull has failed because of the network or the registry, and not because of the image. Each
+// phrase contains a space, which the name of an image cannot.
+//
+// It is for an updated pod, whose node is without its daemon meanwhile, so an unknown cause gets no extra time. IsAboutImage is for a
+// pull pod. The old pod still runs there, so an unknown cause does not count against the release.
+func BlamesRegistry(w *corev1.ContainerStateWaiting) bool {
+	if w == nil || !slices.Contains([]string{"ErrImagePull", "ImagePullBackOff", "RegistryUnavailable"}, w.Reason) {
+		return false
+	}
+	message := strings.ToLower(w.Message)
+	return slices.ContainsFunc([]string{
+		"i/o timeout", "handshake timeout", "deadline exceeded", "connection reset", "connection refused", "unexpected eof", "pull qps exceeded",
+		"too many requests", "internal server error", "bad gateway", "service unavailable", "gateway time", "registry is unavailable",
+	}, func(phrase string) bool { return strings.Contains(message, phrase) })
 }
