@@ -26,7 +26,7 @@ type Streams struct {
 func commands() map[string]func(*run, []string) error {
 	return map[string]func(*run, []string) error{
 		"plan": runPlan, "explain": runExplain, "status": runStatus, "simulate": runSimulate, "diff": runDiff,
-		"help": runHelpWithFlags, "-h": runHelpWithFlags, "-help": runHelpWithFlags, "--help": runHelpWithFlags,
+		"help": runHelp, "-h": runHelp, "-help": runHelp, "--help": runHelp,
 	}
 }
 
@@ -45,7 +45,7 @@ func Run(args []string, s Streams, now func() time.Time) int {
 	}
 	err := command(r, args[1:])
 	if errors.Is(err, flag.ErrHelp) {
-		err = runHelpWithFlags(r, args[:1])
+		err = runHelp(r, args[:1])
 	}
 	switch {
 	case err != nil && commandHelp(name) == "":

@@ -5,7 +5,6 @@ import (
 	"flag"
 	"fmt"
 	"io"
-	"os"
 	"strings"
 	"time"
 )
@@ -25,15 +24,6 @@ func (f *flags) valueName(defined *flag.Flag) string {
 		return ""
 	}
 	return cmp.Or(f.values[defined.Name], "N")
-}
-
-// runHelpWithFlags is runHelp, but replaces each line such as "${with names}" in the help for a command by the usage of these flags.
-func runHelpWithFlags(r *run, args []string) error {
-	if len(args) == 0 || commandHelp(args[0]) == "" {
-		return runHelp(r, args)
-	}
-	say(r.out, os.Expand(commandHelp(args[0]), flagsOf(args[0]).usage))
-	return nil
 }
 
 // usage returns the flags with these names, and their usage in a second column.

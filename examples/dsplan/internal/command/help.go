@@ -3,6 +3,7 @@ package command
 import (
 	"embed"
 	"fmt"
+	"os"
 	"strings"
 
 	"github.com/daemonplan/daemonplan/daemonset"
@@ -15,15 +16,15 @@ import (
 //go:embed help words.txt
 var helpFiles embed.FS
 
-// runHelp prints the help for dsplan, for a command or for a word.
+// runHelp prints the help for dsplan, for a command or for a word. It replaces a line such as "${with names}" by the usage of these flags.
 func runHelp(r *run, args []string) error {
 	topic := "dsplan"
 	if len(args) > 0 {
 		topic = args[0]
 	}
-	text := commandHelp(topic)
-	if text == "" {
-		text = WordHelp(topic)
+	text := WordHelp(topic)
+	if help := commandHelp(topic); help != "" {
+		text = os.Expand(help, flagsOf(topic).usage)
 	}
 	if text == "" {
 		return fmt.Errorf("no help for %q", topic)
@@ -67,9 +68,6 @@ func WordHelp(word string) string {
 
 // readHelp returns the content of a file, or an empty string if it does not exist.
 func readHelp(file string) string {
-	text, err := helpFiles.ReadFile(file)
-	if err != nil {
-		return ""
-	}
+	text, _ := helpFiles.ReadFile(file) // nil after an error
 	return string(text)
 }
