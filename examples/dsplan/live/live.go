@@ -7,6 +7,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/status"
+	"github.com/daemonplan/daemonplan/daemonset/steer"
 
 	"github.com/daemonplan/daemonplan/examples/dsplan/internal/command"
 )
@@ -30,7 +31,7 @@ func Flags(name string) []Flag { return command.LiveFlags(name) }
 
 // Report returns what the command status finds.
 func Report(s daemonset.Snapshot, deadline time.Duration) (status.Report, error) {
-	return command.Report(s, deadline)
+	return status.FromSnapshot(s, status.Options{Deadline: deadline, Plan: steer.ProgramOptions()})
 }
 
 // ExitStatus returns the exit status of the command status for a phase.

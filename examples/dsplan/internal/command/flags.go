@@ -124,10 +124,8 @@ func (f *flags) singleFiles() []string { return slices.DeleteFunc(slices.Clone(f
 
 // requireSingle returns an error if a file contains several snapshots.
 func requireSingle(files ...string) error {
-	for _, file := range files {
-		if hasLines(file) {
-			return fmt.Errorf("%s holds several snapshots; this command needs a single one", file)
-		}
+	if i := slices.IndexFunc(files, hasLines); i >= 0 {
+		return fmt.Errorf("%s holds several snapshots; this command needs a single one", files[i])
 	}
 	return nil
 }

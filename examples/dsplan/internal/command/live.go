@@ -7,10 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/dump"
-	"github.com/daemonplan/daemonplan/daemonset/status"
-	"github.com/daemonplan/daemonplan/daemonset/steer"
 	appsv1 "k8s.io/api/apps/v1"
 )
 
@@ -115,14 +112,4 @@ func LiveFlags(name string) []Flag {
 		}
 	})
 	return flags
-}
-
-// Report returns what the command status finds.
-func Report(s daemonset.Snapshot, deadline time.Duration) (status.Report, error) {
-	options := newFlags(time.Now).options()
-	plan, err := steer.Preview(s, options)
-	if err != nil {
-		return status.Report{}, err
-	}
-	return status.FromPlan(s, plan, status.Options{Deadline: deadline, Plan: options}), nil
 }

@@ -114,11 +114,7 @@ func describeFiles(files []string) string {
 
 // readDaemonSets reads one snapshot and returns its selected DaemonSets. It reports errors.
 func (r *run) readDaemonSets(files []string) []dump.DaemonSet {
-	return r.checkedDaemonSets(r.read(files...), files)
-}
-
-// checkedDaemonSets is readDaemonSets for a result of read.
-func (r *run) checkedDaemonSets(snapshot *dump.Cluster, files []string) []dump.DaemonSet {
+	snapshot := r.read(files...)
 	if snapshot == nil {
 		return nil
 	}

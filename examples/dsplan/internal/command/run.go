@@ -35,16 +35,11 @@ func newRun(s Streams, now func() time.Time) *run {
 	}
 }
 
-// parse parses a command line and prepares the run.
+// parse parses a command line, and does what the flags of all commands ask for before a command reads the dump.
 func (r *run) parse(args []string) error {
 	if err := r.flags.parse(args); err != nil {
 		return err
 	}
-	return r.prepare()
-}
-
-// prepare does what the flags of all commands ask for, before a command reads the dump.
-func (r *run) prepare() error {
 	for _, warning := range r.warnings {
 		r.warn(warning)
 	}
