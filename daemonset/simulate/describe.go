@@ -11,6 +11,8 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset/steer"
 )
 
+const maxNames = 5 // in a list of nodes or pods
+
 // Describe returns the text form of a result for golden files: the summary, and then the states of each node with their
 // start. Programs should read the JSON form, which also contains the events and the curve.
 func Describe(r Result) string {
@@ -44,7 +46,7 @@ func summary(r Result, detail, more string) string {
 		state = "on the stable revision"
 	}
 	line("outcome", "%s after %s: %d of %s %s%s, %s, seed %d",
-		r.Outcome, r.Duration, r.Complete, count(r.Desired, "node"), state, detail, count(r.Syncs, "sync"), r.Seed)
+		r.Outcome, r.Duration, r.Complete, plain.Count(r.Desired, "node"), state, detail, plain.Count(r.Syncs, "sync"), r.Seed)
 	if r.Rollback != "" {
 		line("rollback", "%s", r.Rollback)
 	}
@@ -63,7 +65,7 @@ func summary(r Result, detail, more string) string {
 		line("writes", "%d %s %s", w.Count, w.Verb, w.Resource)
 	}
 	for _, v := range r.Audit.Violations {
-		line("violation", "%s at %s: %d, allowed %d: %s", v.Rule, v.At, v.Got, v.Limit, firstNames(v.Nodes))
+		line("violation", "%s at %s: %d, allowed %d: %s", v.Rule, v.At, v.Got, v.Limit, plain.List(v.Nodes, maxNames))
 	}
 	line("audit", "%s", r.Audit)
 	return b.String()
@@ -99,7 +101,7 @@ func Conclusion(r Result) string {
 			}
 		}
 		if len(names) > 0 {
-			line(label, count(len(names), "node")+": "+firstNames(names))
+			line(label, plain.Count(len(names), "node")+": "+plain.List(names, maxNames))
 		}
 	}
 	list("broken", func(n *Node) bool { return n.Broken })
@@ -123,35 +125,20 @@ func Conclusion(r Result) string {
 func (r AuditResult) String() string {
 	result := "passed: "
 	if !r.Passed() {
-		result = fmt.Sprintf("FAILED: %s in ", count(len(r.Violations), "violation"))
+		result = fmt.Sprintf("FAILED: %s in ", plain.Count(len(r.Violations), "violation"))
 	}
-	return fmt.Sprintf("%s%s, maxUnavailable %d, maxSurge %d", result, count(r.Plans, "plan"), r.Budget.MaxUnavailable, r.Budget.MaxSurge)
+	return fmt.Sprintf("%s%s, maxUnavailable %d, maxSurge %d", result, plain.Count(r.Plans, "plan"), r.Budget.MaxUnavailable, r.Budget.MaxSurge)
 }
 
 // String returns the reason and the first nodes.
-func (w Wait) String() string { return cmp.Or(string(w.Reason), "-") + "  " + firstNames(w.Nodes) }
+func (w Wait) String() string {
+	return cmp.Or(string(w.Reason), "-") + "  " + plain.List(w.Nodes, maxNames)
+}
 
 func (o Outage) text(desired int) string {
-	text := fmt.Sprintf("%d of %s unavailable", o.Unavailable, count(cmp.Or(o.Desired, desired), "node"))
+	text := fmt.Sprintf("%d of %s unavailable", o.Unavailable, plain.Count(cmp.Or(o.Desired, desired), "node"))
 	if o.Unavailable > 0 {
 		text += fmt.Sprintf(" at %s", o.At)
 	}
 	return text
-}
-
-// count returns a number with its noun.
-func count(n int, noun string) string {
-	if n != 1 {
-		noun += "s"
-	}
-	return fmt.Sprintf("%d %s", n, noun)
-}
-
-// firstNames returns the first five names, and the number of the others.
-func firstNames(names []string) string {
-	const most = 5
-	if len(names) <= most {
-		return strings.Join(names, ", ")
-	}
-	return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
 }

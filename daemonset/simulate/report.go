@@ -47,7 +47,7 @@ func methodText(r Result) (text string) {
 	}
 	if events[Pulling]+events[Requested]+events[Patched] > 0 {
 		text = fmt.Sprintf("method     %s, %s, %d patched in place, %d deleted\n",
-			count(events[Pulling], "pull pod"), count(events[Requested], "gate request"), events[Patched], events[Deleted])
+			plain.Count(events[Pulling], "pull pod"), plain.Count(events[Requested], "gate request"), events[Patched], events[Deleted])
 	}
 	if r.Outcome == Complete && (text != "" || r.Model.Pull != DurationRange{}) {
 		text += fmt.Sprintf("downtime   at most %s on a node\n", longest)
@@ -67,13 +67,13 @@ func outcomeDetail(r Result) string {
 	case r.Outcome == Complete && r.Complete < r.Desired:
 		return fmt.Sprintf(", the policy leaves out %d", r.Desired-r.Complete)
 	case len(r.Capacity.Stuck) > 0:
-		return ", the pod does not fit on " + count(len(r.Capacity.Stuck), "node")
+		return ", the pod does not fit on " + plain.Count(len(r.Capacity.Stuck), "node")
 	case r.Desired == 0 && waiting == 0:
 		return ", no node is eligible"
 	case r.Complete < r.Desired, r.Outcome == Complete:
 		return ""
 	case waiting > 0:
-		return ", but pods remain on " + count(waiting, "ineligible node")
+		return ", but pods remain on " + plain.Count(waiting, "ineligible node")
 	case r.Outcome == Stalled || r.Outcome == RolledBack:
 		return ", but the update failed on nodes that are deleted or no longer eligible"
 	}
@@ -93,17 +93,17 @@ func (c Capacity) text() string {
 			names = append(names, n.Node)
 		}
 		left -= len(group)
-		line("stuck", firstNames(names)+"  "+group[0].text())
+		line("stuck", plain.List(names, maxNames)+"  "+group[0].text())
 	}
 	if left > 0 {
-		line("stuck", count(left, "more node"))
+		line("stuck", plain.Count(left, "more node"))
 	}
 	var nodes, pods []string
 	for _, p := range c.Preemptions {
 		nodes, pods = append(nodes, p.Node), append(pods, p.Pods...)
 	}
 	if len(nodes) > 0 {
-		line("preempts", fmt.Sprintf("%s on %s: %s", count(len(pods), "pod"), count(len(nodes), "node"), firstNames(pods)))
+		line("preempts", fmt.Sprintf("%s on %s: %s", plain.Count(len(pods), "pod"), plain.Count(len(nodes), "node"), plain.List(pods, maxNames)))
 	}
 	for _, note := range c.Notes {
 		line("note", note)
