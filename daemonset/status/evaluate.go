@@ -163,7 +163,7 @@ func (e *evaluation) readStatus() {
 func (e *evaluation) addNode(report *daemonset.NodeReport) {
 	c := &e.report.Counts
 	eligible, outdated := report.Placement.Decision.ShouldRun(), slices.ContainsFunc(report.Pods, inspect.IsOutdated)
-	if eligible && downText(e.Nodes[report.Name]) != "" {
+	if eligible && rollout.Outage(e.Nodes[report.Name]) != nil {
 		c.NodesDown++
 	}
 	if outdated {

@@ -183,13 +183,13 @@ func unreadyContainer(pod *corev1.Pod) (name string, started time.Time) {
 
 // addNodeState makes a node that is down the cause, unless the pod may be the network agent that broke the node.
 func (e *evaluation) addNodeState(p *Problem, pod *corev1.Pod) {
-	c, down := downCondition(e.Nodes[p.Node])
-	switch {
-	case !down:
+	switch c := rollout.Outage(e.Nodes[p.Node]); {
+	case c == nil:
 	case mayBreakNetwork(pod, c):
 		p.note("", "if this pod provides the pod network, it is why the node is not ready: "+c.Message)
 	default:
-		*p = Problem{Node: p.Node, Pod: p.Pod, Since: p.Since, WasReady: p.WasReady, Cause: NodeDown, Text: downText(e.Nodes[p.Node])}
+		*p = Problem{Node: p.Node, Pod: p.Pod, Since: p.Since, WasReady: p.WasReady, Cause: NodeDown}
+		p.Text = plain.Join(": ", "condition Ready of the node is "+string(c.Status), c.Reason)
 		if c.Message != "" {
 			p.note("", c.Message)
 		}
@@ -199,14 +199,14 @@ func (e *evaluation) addNodeState(p *Problem, pod *corev1.Pod) {
 // brokeItsNode reports whether a node may be ineligible only because its network agent fails. The status does not count
 // such a node, but the DaemonSet is not complete.
 func (e *evaluation) brokeItsNode(report *daemonset.NodeReport) bool {
-	c, _ := downCondition(e.Nodes[report.Name])
+	c := rollout.Outage(e.Nodes[report.Name])
 	otherReason := slices.ContainsFunc(report.Placement.Findings, func(f placement.Finding) bool { return f.Taint.Key != corev1.TaintNodeNotReady })
-	return !otherReason && slices.ContainsFunc(report.Pods, func(r daemonset.PodReport) bool {
+	return c != nil && !otherReason && slices.ContainsFunc(report.Pods, func(r daemonset.PodReport) bool {
 		return r.Health == rollout.NotReady && e.Pods[r.Ref] != nil && mayBreakNetwork(e.Pods[r.Ref], c)
 	})
 }
 
-func mayBreakNetwork(pod *corev1.Pod, ready corev1.NodeCondition) bool {
+func mayBreakNetwork(pod *corev1.Pod, ready *corev1.NodeCondition) bool {
 	message := strings.ToLower(ready.Reason + ready.Message)
 	return pod.Spec.HostNetwork && ready.Status == corev1.ConditionFalse &&
 		(strings.Contains(message, "network") || strings.Contains(message, "cni")) &&

@@ -12,6 +12,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 	"github.com/daemonplan/daemonplan/internal/kube"
+	"github.com/daemonplan/daemonplan/rollout"
 )
 
 // minSeries is the number of failed pods or restarts from which they count as one lasting fault.
@@ -21,7 +22,7 @@ const minSeries = 3
 // replacement does not renew the deadline. The pod is nil between two replacements.
 func (e *evaluation) addFailures(p *Problem, pod *corev1.Pod) bool {
 	node := e.Nodes[p.Node]
-	if node == nil || downText(node) != "" || pod != nil && !kube.Finished(pod) && !awaitsKubelet(pod) {
+	if node == nil || rollout.Outage(node) != nil || pod != nil && !kube.Finished(pod) && !awaitsKubelet(pod) {
 		return false
 	}
 	series, ok := e.pressure(node, pod)

@@ -221,22 +221,3 @@ func wasReady(pod *corev1.Pod) bool {
 func notReadySince(pod *corev1.Pod) time.Time {
 	return kube.Later(pod.CreationTimestamp.Time, inspect.Condition(pod, corev1.PodReady).LastTransitionTime.Time)
 }
-
-// downText returns the Ready condition of a node as text. If the node is ready or has no such condition, the text is empty.
-func downText(node *corev1.Node) string {
-	if c, down := downCondition(node); down {
-		return plain.Join(": ", "condition Ready of the node is "+string(c.Status), c.Reason)
-	}
-	return ""
-}
-
-func downCondition(node *corev1.Node) (c corev1.NodeCondition, down bool) {
-	if node != nil {
-		for _, c := range node.Status.Conditions {
-			if c.Type == corev1.NodeReady && c.Status != corev1.ConditionTrue {
-				return c, true
-			}
-		}
-	}
-	return c, false
-}
