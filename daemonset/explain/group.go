@@ -9,6 +9,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 	"github.com/daemonplan/daemonplan/daemonset/status"
+	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
 // Group contains the nodes with the same explanation, except for names, times, problems and Finding.Has.
@@ -30,11 +31,7 @@ func Grouped(nodes []NodeExplanation) []Group {
 		for i := range equal {
 			g.Nodes = append(g.Nodes, equal[i].Node)
 			g.Problems = append(g.Problems, equal[i].Problems...)
-			if until := equal[i].Until; until.Before(g.From) {
-				g.From = until
-			} else if until.After(g.Until) {
-				g.Until = until
-			}
+			g.From, g.Until = kube.Earlier(g.From, equal[i].Until), kube.Later(g.Until, equal[i].Until)
 		}
 		groups = append(groups, g)
 	}

@@ -20,7 +20,7 @@ func Describe(e NodeExplanation) string {
 		added = " (if added)"
 	}
 	d.Add(0, "node "+e.Node+added+": "+e.Means)
-	d.add(&e, untilText(e.Until, e.Until))
+	d.add(&e, plain.Until(e.Until))
 	return d.String()
 }
 
@@ -85,13 +85,10 @@ func DescribeRemarks(remarks []Remark) string {
 
 // untilText says when the first and the last node stop waiting. If the times are zero, the text is empty.
 func untilText(first, last time.Time) string {
-	switch {
-	case first.IsZero():
-		return ""
-	case first.Equal(last):
-		return " until " + plain.Time(first)
+	if first.IsZero() || first.Equal(last) {
+		return plain.Until(first)
 	}
-	return " until " + plain.Time(first) + " (the last node until " + plain.Time(last) + ")"
+	return plain.Until(first) + " (the last node" + plain.Until(last) + ")"
 }
 
 // description describes one node or, without the names of pods, a group.

@@ -12,6 +12,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
+	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -277,9 +278,7 @@ func (e *evaluation) addWait(report *daemonset.NodeReport) {
 	}
 	w := &r.Waits[i]
 	w.Nodes++
-	if !report.Until.IsZero() && (w.Until.IsZero() || report.Until.Before(w.Until)) {
-		w.Until = report.Until
-	}
+	w.Until = kube.Earlier(w.Until, report.Until)
 }
 
 func (e *evaluation) countUnavailable(report *daemonset.NodeReport) {

@@ -95,11 +95,7 @@ func (c Counts) text() string {
 }
 
 func (w Wait) text() string {
-	text := string(w.Reason) + ": " + plain.Count(w.Nodes, "node")
-	if !w.Until.IsZero() {
-		text += " until " + plain.Time(w.Until)
-	}
-	return text
+	return string(w.Reason) + ": " + plain.Count(w.Nodes, "node") + plain.Until(w.Until)
 }
 
 // text returns the pod, the node and the cause.
@@ -224,11 +220,7 @@ func (e *evaluation) causes() []string {
 		}
 	}
 	if reason := e.plan.Reason; reason != "" {
-		text := string(reason)
-		if !r.Until.IsZero() {
-			text += " until " + plain.Time(r.Until)
-		}
-		causes = append(causes, text)
+		causes = append(causes, string(reason)+plain.Until(r.Until))
 	}
 	for _, w := range r.Waits {
 		causes = append(causes, w.text())

@@ -8,6 +8,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/condition"
+	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/rollout"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
@@ -89,9 +90,7 @@ func Combine(controller, steering daemonset.Plan) daemonset.Plan {
 	plan := controller
 	plan.Revisions, plan.Warnings, plan.Rollout = steering.Revisions, steering.Warnings, steering.Rollout
 	plan.Pulls, plan.Requests, plan.Updates = steering.Pulls, steering.Requests, steering.Updates
-	if next := steering.NextChange; !next.IsZero() && (plan.NextChange.IsZero() || next.Before(plan.NextChange)) {
-		plan.NextChange = next
-	}
+	plan.NextChange = kube.Earlier(plan.NextChange, steering.NextChange)
 	plan.Deletes, plan.Nodes = slices.Clone(plan.Deletes), slices.Clone(plan.Nodes)
 	// Only the program that steers knows whether a pull has ended.
 	plan.Deletes = slices.DeleteFunc(plan.Deletes, func(d daemonset.PodDelete) bool { return d.Reason == daemonset.PullEnded })

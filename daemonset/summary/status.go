@@ -56,11 +56,7 @@ func Progress(r status.Report, o Options) string {
 		p.paragraph(cell{text: "state"}, r.Message) // no other line explains these cases
 	}
 	for _, w := range r.Waits {
-		text := string(w.Reason) + " on " + plain.Count(w.Nodes, "node")
-		if !w.Until.IsZero() {
-			text += " until " + plain.Time(w.Until)
-		}
-		p.paragraph(cell{"wait", yellow}, text)
+		p.paragraph(cell{"wait", yellow}, string(w.Reason)+" on "+plain.Count(w.Nodes, "node")+plain.Until(w.Until))
 	}
 	p.groups(leftOut(r))
 	p.problems(r.Problems)

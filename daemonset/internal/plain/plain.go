@@ -109,5 +109,13 @@ func Time(t time.Time) string {
 	return t.UTC().Format(time.RFC3339)
 }
 
+// Until returns " until TIME", which continues the text about a wait. It is empty for the zero time.
+func Until(t time.Time) string {
+	if t.IsZero() {
+		return ""
+	}
+	return " until " + Time(t)
+}
+
 // MarkPrefix begins the annotations that stand for unknown fields of a template.
 const MarkPrefix = "unknown-field/"
