@@ -170,13 +170,8 @@ func (c *Change) warnAboutMethod(plan *daemonset.Plan) {
 func (c *Change) warnAboutPatches(s daemonset.Snapshot) {
 	unfinished := 0
 	for _, pod := range s.Objects.Pods {
-		if pod == nil || !metav1.IsControlledBy(pod, c.basis) {
-			continue
-		}
-		if patch := rollout.PatchOf(pod); patch != nil {
-			if _, ok := patch.Started(pod); !ok {
-				unfinished++
-			}
+		if pod != nil && metav1.IsControlledBy(pod, c.basis) && inspect.IsRestarting(pod) {
+			unfinished++
 		}
 	}
 	if unfinished > 0 {

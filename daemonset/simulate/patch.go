@@ -63,16 +63,6 @@ func (s *simulation) patch(p *pod, patch []byte) error {
 	return nil
 }
 
-// isRestarting reports whether the last patch of a pod is unfinished.
-func isRestarting(obj *corev1.Pod) bool {
-	patch := rollout.PatchOf(obj)
-	if patch == nil {
-		return false
-	}
-	_, started := patch.Started(obj)
-	return !started
-}
-
 // reportContainers gives new IDs to the patched containers. With inPlace, it also adds missing statuses, because a patch needs them.
 func (s *simulation) reportContainers(p *pod) {
 	if !p.restarting && (!s.policy.Rules.Method.InPlace || len(p.obj.Status.ContainerStatuses) > 0) {

@@ -222,7 +222,7 @@ func (s *simulation) loadPods(objects daemonset.Objects) {
 		if !isOwn(obj) {
 			continue
 		}
-		p := &pod{obj: obj, original: true, restarting: isRestarting(obj), placed: obj.Spec.NodeName != ""}
+		p := &pod{obj: obj, original: true, restarting: inspect.IsRestarting(obj), placed: obj.Spec.NodeName != ""}
 		if name, ok := placement.TargetNode(obj); ok && (!p.terminating() || !p.finished()) {
 			if p.node = s.node(name); p.node == nil {
 				s.strays = append(s.strays, p)

@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/internal/condition"
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 	"github.com/daemonplan/daemonplan/internal/kube"
@@ -72,11 +73,9 @@ func requestTime(pod *corev1.Pod) time.Time {
 
 // storedRefusal finds a refusal without events. The empty verb stands for any write.
 func (e *evaluation) storedRefusal(cause Cause, verb string) (p Problem) {
-	for _, c := range e.ds.Status.Conditions {
-		if c.Type == daemonset.Stalled && c.Status == corev1.ConditionTrue && strings.Contains(c.Message, storedtext.RefusesTo+verb) {
-			p = Problem{Cause: cause, Text: oneLine(c.Message), Since: c.LastTransitionTime.Time, Evidence: "condition Stalled of the DaemonSet"}
-			p.Reason, p.Next = refuser(c.Message)
-		}
+	if c := condition.Of(e.ds, daemonset.Stalled); c.Status == corev1.ConditionTrue && strings.Contains(c.Message, storedtext.RefusesTo+verb) {
+		p = Problem{Cause: cause, Text: oneLine(c.Message), Since: c.LastTransitionTime.Time, Evidence: "condition Stalled of the DaemonSet"}
+		p.Reason, p.Next = refuser(c.Message)
 	}
 	return p
 }

@@ -5,6 +5,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/condition"
@@ -16,11 +17,7 @@ import (
 // IsRequested reports whether the DaemonSet asks to be steered: it has the update strategy OnDelete and policy.Annotation.
 // The result is false for nil. A program with its own policy needs no annotation, so readers use [FollowerOf].
 func IsRequested(ds *appsv1.DaemonSet) bool {
-	if ds == nil {
-		return false
-	}
-	_, hasPolicy := ds.Annotations[policy.Annotation]
-	return hasPolicy && ds.Spec.UpdateStrategy.Type == appsv1.OnDeleteDaemonSetStrategyType
+	return ds != nil && metav1.HasAnnotation(ds.ObjectMeta, policy.Annotation) && ds.Spec.UpdateStrategy.Type == appsv1.OnDeleteDaemonSetStrategyType
 }
 
 // OptionsFor returns the options with which a program steers the DaemonSet, as far as the DaemonSet shows them.

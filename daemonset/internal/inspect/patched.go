@@ -12,6 +12,16 @@ import (
 // UnfinishedPatch is the message of a Ready condition that is still about the old containers.
 const UnfinishedPatch = "the new containers of the patch are not ready yet"
 
+// IsRestarting reports whether the last patch of a pod is unfinished.
+func IsRestarting(pod *corev1.Pod) bool {
+	patch := rollout.PatchOf(pod)
+	if patch == nil {
+		return false
+	}
+	_, started := patch.Started(pod)
+	return !started
+}
+
 // sincePatch returns a copy of a patched pod without the times and restarts of its old images. It returns other pods as they are.
 func sincePatch(pod *corev1.Pod) *corev1.Pod {
 	patch := rollout.PatchOf(pod)
