@@ -1,6 +1,7 @@
 package explain
 
 import (
+	"cmp"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -90,9 +91,7 @@ func Node(s daemonset.Snapshot, p daemonset.Plan, name string) (NodeExplanation,
 // AddedNode explains what a plan would say about the node if it were in the cluster. The node replaces an existing
 // node of the same name. A nil node has no name and no labels. The error is that of [daemonset.Compute].
 func AddedNode(s daemonset.Snapshot, o daemonset.Options, node *corev1.Node) (NodeExplanation, error) {
-	if node == nil {
-		node = &corev1.Node{}
-	}
+	node = cmp.Or(node, &corev1.Node{})
 	nodes := []*corev1.Node{node}
 	for _, other := range s.Objects.Nodes {
 		if other != nil && other.Name != node.Name {
@@ -169,16 +168,15 @@ func (e *explainer) node(report *daemonset.NodeReport) NodeExplanation {
 
 // meaningOfWait takes the next step from the account of the rollout if only an approval, a verdict or time is missing.
 func (e *explainer) meaningOfWait(reason daemonset.Reason) Meaning {
-	waitsForStage := reason == daemonset.CanaryIncomplete || reason == daemonset.LowerRanksFirst
-	if r := e.rollout; r != nil && r.Phase == rollout.AwaitingApproval && waitsForStage {
+	switch r := e.rollout; {
+	case r == nil, reason != daemonset.CanaryIncomplete && reason != daemonset.LowerRanksFirst: // the node waits for no stage
+	case r.Phase == rollout.AwaitingApproval:
 		return Meaning{Means: "The pod is outdated, and the update waits for an approval.", Next: r.Message}
-	}
-	if r := e.rollout; r != nil && r.Phase == rollout.AwaitingAnalysis && waitsForStage {
+	case r.Phase == rollout.AwaitingAnalysis:
 		return Meaning{Means: "The pod is outdated, and the update waits for an analysis.", Next: r.Message}
-	}
-	if inspect.IsBaking(e.rollout) && waitsForStage {
+	case inspect.IsBaking(r):
 		return Meaning{
-			Means: "The pod is outdated, and the updated pods of an earlier stage are baking until " + plain.Time(e.rollout.BakingUntil) + ".",
+			Means: "The pod is outdated, and the updated pods of an earlier stage are baking until " + plain.Time(r.BakingUntil) + ".",
 			Next:  "The stage is complete if they stay ready.",
 		}
 	}

@@ -1,6 +1,7 @@
 package explain
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -71,10 +72,7 @@ func DescribeCauses(groups []Group, names int) string {
 func DescribeRemarks(remarks []Remark) string {
 	var lines plain.Lines
 	for _, r := range remarks {
-		subject := r.Subject
-		if subject == "" {
-			subject = "all nodes"
-		}
+		subject := cmp.Or(r.Subject, "all nodes")
 		if r.Detail != "" {
 			subject += " (" + plain.Clip(r.Detail) + ")"
 		}

@@ -60,14 +60,13 @@ func (e *evaluation) afterPhase(cause Cause, problem string) string {
 
 // rolloutCause returns the phase of a rollout that a user must continue or correct, or the end of a bake.
 func (e *evaluation) rolloutCause() string {
-	if r := e.plan.Rollout; inspect.IsBaking(r) {
+	switch r := e.plan.Rollout; {
+	case r == nil:
+	case inspect.IsBaking(r):
 		return "baking until " + plain.Time(r.BakingUntil)
-	}
-	if r := e.plan.Rollout; r != nil && (r.Stalled || r.Phase == rollout.AwaitingApproval || r.Phase == rollout.AwaitingAnalysis) {
+	case r.Stalled, r.Phase == rollout.AwaitingApproval, r.Phase == rollout.AwaitingAnalysis,
+		r.Reason == steer.ProgramDecides && e.report.Phase == Waiting && r.Phase != rollout.Updating: // the reasons of the nodes cannot show it
 		return string(r.Phase)
-	}
-	if r := e.plan.Rollout; r != nil && r.Reason == steer.ProgramDecides && e.report.Phase == Waiting && r.Phase != rollout.Updating {
-		return string(r.Phase) // the reasons of the nodes cannot show it
 	}
 	return ""
 }
