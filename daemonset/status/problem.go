@@ -36,6 +36,7 @@ func (e *evaluation) addProblems(report *daemonset.NodeReport) {
 	}
 }
 
+// changesWithoutHelp is false for a wait without an end time, unless its reason is named here. See TestPhaseOfEachWait.
 func (e *evaluation) changesWithoutHelp(report *daemonset.NodeReport) bool {
 	refused := e.writes.create.Cause != "" || e.writes.remove.Cause != "" || e.method.refused
 	_, written := e.method.refusals[report.Name]
