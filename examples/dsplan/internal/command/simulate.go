@@ -22,6 +22,8 @@ import (
 type simulation struct {
 	*run
 	options simulate.Options
+	with    string // the file with changed DaemonSets; empty for none
+	images  []containerImage
 	pages   []simulate.Result // for the HTML output
 }
 
@@ -29,8 +31,7 @@ func runSimulate(r *run, args []string) error {
 	s := &simulation{run: r, options: simulate.Options{Model: simulate.DefaultModel()}}
 	s.options.Progress = func(p simulate.Progress) { r.progress.simulated.Store(&p) }
 	r.outputs = append(r.outputs, htmlOutput)
-	change := change{spell: r.spell}
-	change.defineFlags(r.flags)
+	s.defineChangeFlags()
 	defineModelFlags(r.flags, &s.options)
 	if err := r.parse(args); err != nil {
 		return err
@@ -39,11 +40,11 @@ func runSimulate(r *run, args []string) error {
 		return err
 	}
 	s.options.Plan = r.options()
-	daemonSets, manifests := s.readInput(change.file)
+	daemonSets, manifests := s.readInput()
 	if len(daemonSets) == 0 {
 		return nil
 	}
-	if err := change.apply(daemonSets, manifests); err != nil {
+	if err := s.applyChange(daemonSets, manifests); err != nil {
 		r.report(err)
 		return nil
 	}

@@ -13,38 +13,32 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// change describes how DaemonSets change before they are simulated.
-type change struct {
-	file   string // with changed DaemonSets; empty for none
-	images []containerImage
-	spell  func(name string) string // see flags
-}
-
 type containerImage struct{ container, image string }
 
-func (c *change) defineFlags(f *flags) {
-	f.fileVar(&c.file, "with", "use the DaemonSets in FILE instead of those with the same name, or as\nnew ones; \"dsplan help diff\" has the rules for manifests")
-	f.funcVar("image", "NAME=IMAGE", "use this image for the container NAME; can be repeated", func(text string) error {
+// defineChangeFlags defines the flags that change DaemonSets before they are simulated.
+func (s *simulation) defineChangeFlags() {
+	s.fileVar(&s.with, "with", "use the DaemonSets in FILE instead of those with the same name, or as\nnew ones; \"dsplan help diff\" has the rules for manifests")
+	s.funcVar("image", "NAME=IMAGE", "use this image for the container NAME; can be repeated", func(text string) error {
 		name, image, ok := strings.Cut(text, "=")
 		if !ok || name == "" || image == "" {
 			return errors.New("want container=image")
 		}
-		c.images = append(c.images, containerImage{container: name, image: image})
+		s.images = append(s.images, containerImage{container: name, image: image})
 		return nil
 	})
 }
 
 // readInput returns the DaemonSets to simulate, and the merged manifests for them. It reports errors, and then returns none.
-func (s *simulation) readInput(file string) (daemonSets, manifests []dump.DaemonSet) {
-	if file == "" {
+func (s *simulation) readInput() (daemonSets, manifests []dump.DaemonSet) {
+	if s.with == "" {
 		return s.readDaemonSets(s.files), nil
 	}
-	live, with := s.readBoth(file)
+	live, with := s.readBoth(s.with)
 	if live == nil || with == nil {
 		return nil, nil
 	}
 	s.check(live, describeFiles(s.files))
-	daemonSets, name := s.selected(live), displayName(file)
+	daemonSets, name := s.selected(live), displayName(s.with)
 	var others []string
 	var added []dump.DaemonSet
 	for _, manifest := range s.manifests(live, with, name) {
@@ -102,10 +96,10 @@ func (s *simulation) merge(live dump.DaemonSet, manifest *dump.DaemonSet) (err e
 	return err
 }
 
-// apply replaces DaemonSets with changed copies, as an API server would. It returns an error if a part of the change fits
+// applyChange replaces DaemonSets with changed copies, as an API server would. It returns an error if a part of the change fits
 // no DaemonSet, because users would misunderstand the result.
-func (c *change) apply(daemonSets, manifests []dump.DaemonSet) error {
-	if len(manifests)+len(c.images) == 0 {
+func (s *simulation) applyChange(daemonSets, manifests []dump.DaemonSet) error {
+	if len(manifests)+len(s.images) == 0 {
 		return nil
 	}
 	var containers []string
@@ -118,7 +112,7 @@ func (c *change) apply(daemonSets, manifests []dump.DaemonSet) error {
 			current = changed.Objects.DaemonSet
 		}
 		manifest := current.DeepCopy()
-		containers = append(containers, c.setImages(&manifest.Spec.Template.Spec)...)
+		containers = append(containers, s.setImages(&manifest.Spec.Template.Spec)...)
 		changed, err := diff.Apply(current, manifest)
 		if err != nil {
 			return err
@@ -126,22 +120,22 @@ func (c *change) apply(daemonSets, manifests []dump.DaemonSet) error {
 		daemonSets[i].Objects.DaemonSet = changed
 	}
 	slices.Sort(containers)
-	for _, to := range c.images {
+	for _, to := range s.images {
 		if !slices.Contains(containers, to.container) {
 			return fmt.Errorf("%s %s=%s: no container has the name %q; the names are %s",
-				c.spell("image"), to.container, to.image, to.container, strings.Join(slices.Compact(containers), ", "))
+				s.spell("image"), to.container, to.image, to.container, strings.Join(slices.Compact(containers), ", "))
 		}
 	}
 	return nil
 }
 
 // setImages changes the images of containers and init containers, and returns the names of all containers.
-func (c *change) setImages(spec *corev1.PodSpec) []string {
+func (s *simulation) setImages(spec *corev1.PodSpec) []string {
 	var names []string
 	for _, containers := range [][]corev1.Container{spec.Containers, spec.InitContainers} {
 		for i := range containers {
 			names = append(names, containers[i].Name)
-			for _, to := range c.images {
+			for _, to := range s.images {
 				if to.container == containers[i].Name {
 					containers[i].Image = to.image
 				}
