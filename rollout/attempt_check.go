@@ -12,11 +12,11 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 )
 
-// Notes tell [Rules.Validate] and [Rules.Warning] about the functions of a policy. They do not change what the functions do.
+// Notes tell [Rules.Validate] and [Rules.Ineffective] about the functions of a policy. They do not change what the functions do.
 // Package policy sets them, and your own policies need none.
 type Notes struct {
 	Err        error  // why the policy is invalid
-	Warning    string // which part of the policy has no effect
+	Warning    error  // which part of the policy has no effect
 	GroupLabel string // the node label from which Terms.Group comes
 	Bakes      bool   // Terms.Pending waits for a bake time
 }
@@ -26,19 +26,19 @@ func (r *Rules) notesWith(o *Rules) Notes {
 	a, b := &r.Notes, &o.Notes // an invalid rule of o is an error even if All drops it
 	n := Notes{Err: cmp.Or(a.Err, o.Validate()), Warning: cmp.Or(a.Warning, b.Warning), GroupLabel: cmp.Or(a.GroupLabel, b.GroupLabel), Bakes: a.Bakes || b.Bakes}
 	if first, second := r.Method.Gate, o.Method.Gate; n.Err == nil && clash(first, second) {
-		n.Err = fmt.Errorf("gate: a policy can have only one, not %.80q and %.80q; let one program do both jobs", first, second)
+		n.Err = &FieldError{"gate", fmt.Errorf("a policy can have only one, not %.80q and %.80q; let one program do both jobs", first, second)}
 	}
-	const twice = ": is set twice with different values; keep one"
+	const twice = "is set twice with different values; keep one"
 	switch {
-	case n.Warning != "":
+	case n.Warning != nil:
 	case clash(r.MaxFailed, o.MaxFailed):
-		n.Warning = "maxFailed" + twice
+		n.Warning = &FieldError{"maxFailed", errors.New(twice)}
 	case clash(r.Tolerate, o.Tolerate):
-		n.Warning = "tolerateFailed" + twice
+		n.Warning = &FieldError{"tolerateFailed", errors.New(twice)}
 	case r.Approval != nil && o.Approval != nil && !slices.Equal(r.Approval.Approved, o.Approval.Approved):
-		n.Warning = "approval" + twice
+		n.Warning = &FieldError{"approval", errors.New(twice)}
 	case clash(a.GroupLabel, b.GroupLabel):
-		n.Warning = "perGroup.nodeLabel" + twice
+		n.Warning = &FieldError{"perGroup.nodeLabel", errors.New(twice)}
 	}
 	return n
 }
@@ -49,36 +49,40 @@ func clash[T comparable](a, b T) bool {
 	return a != unset && b != unset && !reflect.DeepEqual(a, b)
 }
 
-// Validate returns why the policy is invalid, or nil. Package daemonset then lets no node start. Errors name the fields of policy.Spec.
+// Validate returns why the policy is invalid, or nil. Package daemonset then lets no node start.
+// An error about a field of policy.Spec is a [*FieldError].
 func (r *Rules) Validate() error {
 	if r.Notes.Err != nil {
 		return r.Notes.Err
 	}
 	if _, err := Scale(r.Tolerate, 0, 0); err != nil {
-		return fmt.Errorf("tolerateFailed: %w", err)
+		return &FieldError{"tolerateFailed", err}
 	}
 	if f := r.MaxFailed; f != nil && (f.Pods <= 0 || f.Deadline <= 0) {
-		return errors.New("maxFailed: needs at least 1 for pods, and a deadline such as 5m")
+		return &FieldError{"maxFailed", errors.New("needs at least 1 for pods, and a deadline such as 5m")}
 	}
 	for i, s := range r.Stages {
 		if _, err := Scale(&s.Nodes, 0, 0); err != nil {
 			return fmt.Errorf("stage %d: %w", i+1, err)
 		}
 	}
-	return r.validateGate()
+	if err := r.validateGate(); err != nil {
+		return &FieldError{"gate", err}
+	}
+	return nil
 }
 
 // validateGate refuses labels with another purpose. They would hold their nodes from the start, and the program would remove them.
 func (r *Rules) validateGate() error {
-	const differ = "gate: must differ from %s, because its value changes"
+	const differ = "must differ from %s, because its value changes"
 	gate := r.Method.Gate
 	switch {
 	case gate == "":
 		return nil
 	case len(validation.IsQualifiedName(gate)) > 0:
-		return fmt.Errorf("gate: %.40q is not a label key such as example.com/pool", gate)
+		return fmt.Errorf("%.40q is not a label key such as example.com/pool", gate)
 	case gate == "true", gate == "false", strings.Contains("."+gate, ".kubernetes.io/"):
-		return errors.New("gate: must be a node label of your own, such as example.com/drained")
+		return errors.New("must be a node label of your own, such as example.com/drained")
 	case gate == r.Notes.GroupLabel:
 		return fmt.Errorf(differ, "perGroup.nodeLabel")
 	}
@@ -99,18 +103,26 @@ func (r *Rules) validateGate() error {
 	return nil
 }
 
-// Warning names the first part of the policy that has no effect, or is empty. The pace shows whether Policy.Update orders the nodes.
+// Warning returns the text of [Rules.Ineffective], or is empty.
 func (r *Rules) Warning(pace Pace) string {
-	const noStage = ": has no effect without canary, steps or waves"
+	if err := r.Ineffective(pace); err != nil {
+		return err.Error()
+	}
+	return ""
+}
+
+// Ineffective names the first part of the policy that has no effect, or is nil. The pace shows whether Policy.Update orders the nodes.
+func (r *Rules) Ineffective(pace Pace) error {
+	const noStage = "has no effect without canary, steps or waves"
 	switch {
-	case r.Notes.Warning != "" || len(r.Stages) > 0:
+	case r.Notes.Warning != nil || len(r.Stages) > 0:
 	case r.Analysis:
-		return "analysis" + noStage
+		return &FieldError{"analysis", errors.New(noStage)}
 	case pace.Canary > 0 || pace.InOrder:
 	case r.Notes.Bakes:
-		return "bakeTime" + noStage
+		return &FieldError{"bakeTime", errors.New(noStage)}
 	case r.Approval != nil:
-		return "approval" + noStage
+		return &FieldError{"approval", errors.New(noStage)}
 	}
 	return r.Notes.Warning
 }

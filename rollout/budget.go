@@ -22,9 +22,9 @@ type Budget struct {
 	MaxSurge int
 }
 
-// FieldError names the invalid field of an update strategy.
+// FieldError names the invalid field of an update strategy or of a policy.
 type FieldError struct {
-	Field string // path in the strategy, such as "rollingUpdate.maxSurge"
+	Field string // path in the strategy or in policy.Spec, such as "rollingUpdate.maxSurge"
 	Err   error
 }
 

@@ -2,6 +2,7 @@ package policy
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"reflect"
 	"strings"
@@ -68,9 +69,12 @@ func withHint(err error, text string) error {
 	return err
 }
 
-// locate adds the line to an error of Spec.Policy, which starts with a field. A missing field has the line of its parent.
+// locate adds the line to an error of Spec.Policy that names a field. A missing field has the line of its parent.
 func (d *decoder) locate(err error) error {
-	path, _, _ := strings.Cut(err.Error(), ": ")
+	var path string
+	if invalid := (*rollout.FieldError)(nil); errors.As(err, &invalid) {
+		path = invalid.Field
+	}
 	if rest, ok := strings.CutPrefix(path, "waves"); ok && d.lines["waves"] == 0 {
 		path = "waveSelectors" + rest
 	}

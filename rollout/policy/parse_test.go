@@ -85,6 +85,7 @@ var mistakes = []struct{ give, want string }{
 	{"waves:\n- matchLabels: {}", "^line 2: .*must contain a node label"},
 	{"waves:\n- matchLabels: {a: b}\n  zone: a", `^line 3: .*unknown field "zone"`},
 	{"waves:\n- matchExpressions:\n  - key: a\n    operator: in", "^line 4: .*operator: must be In"},
+	{"waves:\n- a: b\n  'c: d': e", "^line 3: .*is not a label key"},
 	{"waves: [{<<: a}]", "needs a mapping"},
 	{"waves: [{a: b}]\nwaveSelectors: [{a: c}]", "^line 2: .*write one list"},
 	{"window:\n  start: 24:00", "^line 2: window.start: .*write 00:00"},
@@ -211,4 +212,18 @@ func TestFieldWithoutValueIsUnset(t *testing.T) {
 	spec, err := policy.Parse([]byte("waves:\ncanary:\npaused: true"))
 	require.NoError(t, err)
 	require.Equal(t, policy.Spec{Paused: true}, spec)
+}
+
+func TestErrorsCarryTheirField(t *testing.T) {
+	for want, give := range map[string]policy.Spec{
+		"gate":        {Gate: "true"},
+		"maxFailed":   {MaxFailed: &policy.FailureSpec{}},
+		"approval":    {Approval: policy.Manual},
+		"waves[1]":    {Waves: []map[string]string{{"a": "b"}, {}}},
+		"window.days": {Window: &policy.Window{Days: []string{"never"}}},
+	} {
+		var invalid *rollout.FieldError
+		require.ErrorAs(t, give.Validate(), &invalid, want)
+		require.Equal(t, want, invalid.Field)
+	}
 }

@@ -54,13 +54,13 @@ func CanaryPerLabel(label string, nodes intstr.IntOrString) rollout.Policy {
 // The remaining nodes update last.
 func Steps(nodes ...intstr.IntOrString) rollout.Policy {
 	var b builder
-	b.expect(len(nodes) <= maxSteps, "steps: must have at most %d entries", maxSteps)
+	b.expect(len(nodes) <= maxSteps, "steps", "must have at most %d entries", maxSteps)
 	stages := make([]*rollout.Stage, len(nodes))
 	last := map[intstr.Type]int{} // only values of the same form compare, because the size of the cluster is unknown
 	for i, step := range nodes {
 		field := fmt.Sprintf("steps[%d]", i)
 		n := b.checkScaled(field, &step, 1)
-		b.expect(n > last[step.Type], "%s: must be larger than the steps before it, because it includes their nodes", field)
+		b.expect(n > last[step.Type], field, "must be larger than the steps before it, because it includes their nodes")
 		last[step.Type] = n
 		stages[i] = &rollout.Stage{Nodes: nodes[i], Canary: true}
 	}
@@ -103,8 +103,8 @@ func CanaryNodes(selector labels.Selector) rollout.Policy {
 // Each wave waits until the update is complete on the nodes before it. Without a canary, the first wave must have a node.
 func Waves(selectors ...labels.Selector) rollout.Policy {
 	var b builder
-	b.expect(len(selectors) > 0, "waves: has no effect without a selector")
-	b.expect(len(selectors) <= maxWaves, "waves: has more than %d waves; join some with matchExpressions", maxWaves)
+	b.expect(len(selectors) > 0, "waves", "has no effect without a selector")
+	b.expect(len(selectors) <= maxWaves, "waves", "has more than %d waves; join some with matchExpressions", maxWaves)
 	stages := make([]*rollout.Stage, len(selectors))
 	for i, selector := range selectors {
 		b.checkSelector(fmt.Sprintf("waves[%d]", i), selector)
@@ -125,7 +125,7 @@ func Waves(selectors ...labels.Selector) rollout.Policy {
 // then take longer.
 func Bake(d time.Duration) rollout.Policy {
 	var b builder
-	b.expect(d > 0, "bakeTime: must be a duration such as 10m")
+	b.expect(d > 0, "bakeTime", "must be a duration such as 10m")
 	p := b.noted(rollout.Policy{Rules: rollout.Rules{LimitDamage: true, Notes: rollout.Notes{Bakes: true}}})
 	p.Node = func(_ *corev1.Node, pods []rollout.Pod, now time.Time) rollout.Terms {
 		pod := updatedPod(pods, rollout.Available)

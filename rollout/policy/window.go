@@ -1,9 +1,7 @@
 package policy
 
 import (
-	"cmp"
 	"errors"
-	"fmt"
 	"strings"
 	"time"
 
@@ -28,7 +26,9 @@ type Window struct {
 func During(w Window) (rollout.Policy, error) {
 	s, err := w.parse()
 	var b builder
-	b.check(err == nil, "window.%v", err)
+	if invalid := (*rollout.FieldError)(nil); errors.As(err, &invalid) {
+		b.check(false, "window."+invalid.Field, "%v", invalid.Err)
+	}
 	return b.noted(paced(func(p rollout.Progress, now time.Time) rollout.Pace {
 		if s.isOpen(now) {
 			return rollout.Pace{Until: s.nextChange(now)}
@@ -47,27 +47,19 @@ type schedule struct {
 	zone       *time.Location
 }
 
-func (w *Window) parse() (s schedule, err error) {
-	if s.start, err = parseClock("start", w.Start); err != nil {
-		return s, err
-	}
-	if s.end, err = parseClock("end", w.End); err != nil {
-		return s, err
-	}
-	if s.start == s.end && len(w.Days) == 0 {
-		return s, errors.New("start: must not equal end, or the window never closes")
-	}
-	if s.days, err = parseDays(w.Days); err != nil {
-		return s, err
-	}
-	if s.zone, err = time.LoadLocation(w.TimeZone); err != nil || s.zone == time.Local {
-		return s, fmt.Errorf("timeZone: %.40q is not in the time zone database; write a name such as Europe/Berlin", w.TimeZone)
-	}
-	return s, nil
+func (w *Window) parse() (schedule, error) {
+	var b builder
+	b.check(w.Start != "24:00", "start", "24:00 is the end of a day; write 00:00, and the days on which the window opens")
+	start, end := b.clock("start", w.Start), b.clock("end", w.End)
+	b.check(start != end || len(w.Days) > 0, "start", "must not equal end, or the window never closes")
+	days := b.days(w.Days)
+	zone, err := time.LoadLocation(w.TimeZone)
+	b.check(err == nil && zone != time.Local, "timeZone", "%.40q is not in the time zone database; write a name such as Europe/Berlin", w.TimeZone)
+	return schedule{start: start, end: end, days: days, zone: zone}, b.err
 }
 
-// parseDays reads days and ranges, also with commas between them. A range such as Fri-Mon includes the weekend.
-func parseDays(list []string) (days [7]bool, err error) {
+// days reads days and ranges, also with commas between them. A range such as Fri-Mon includes the weekend.
+func (b *builder) days(list []string) (days [7]bool) {
 	if len(list) == 0 {
 		list = []string{"Sun-Sat"}
 	}
@@ -78,13 +70,14 @@ func parseDays(list []string) (days [7]bool, err error) {
 		}
 		first, last := weekday(from), weekday(to)
 		if first < 0 || last < 0 || isRange && first == last { // Mon-Mon can mean a day or a week
-			return days, fmt.Errorf("days: %.40q is not a day or range such as Sat, Saturday or Mon-Fri", text)
+			b.check(false, "days", "%.40q is not a day or range such as Sat, Saturday or Mon-Fri", text)
+			break
 		}
 		for i := range (last-first+7)%7 + 1 {
 			days[(first+i)%7] = true
 		}
 	}
-	return days, nil
+	return days
 }
 
 // weekday returns the day whose name starts with these three or more letters, or -1.
@@ -101,18 +94,13 @@ func weekday(text string) int {
 // minuteOf returns the minutes since midnight that a clock shows.
 func minuteOf(t time.Time) int { return t.Hour()*60 + t.Minute() }
 
-func parseClock(field, text string) (int, error) {
-	if text == "24:00" {
-		if field == "start" {
-			return 0, errors.New("start: 24:00 is the end of a day; write 00:00, and the days on which the window opens")
-		}
-		return 0, nil
+func (b *builder) clock(field, text string) int {
+	if text == "" || text == "24:00" {
+		return 0
 	}
-	t, err := time.Parse("15:04", cmp.Or(text, "00:00"))
-	if err != nil {
-		return 0, fmt.Errorf("%s: %.40q is not a time such as 22:00", field, text)
-	}
-	return minuteOf(t), nil
+	t, err := time.Parse("15:04", text)
+	b.check(err == nil, field, "%.40q is not a time such as 22:00", text)
+	return minuteOf(t)
 }
 
 func (s *schedule) isOpen(t time.Time) bool {
