@@ -2,6 +2,7 @@ package policy
 
 import (
 	"fmt"
+	"math"
 	"reflect"
 	"slices"
 	"strconv"
@@ -46,6 +47,9 @@ func (d *decoder) decode(n *yaml.Node, to reflect.Value, path string) error {
 }
 
 func (d *decoder) mismatch(n *yaml.Node, to reflect.Value, path string) error {
+	if isOutOfRange(n, to.Type()) {
+		return d.errorAt(n.Line, path, "%.40q is out of range; write a number from 0 to %d", n.Value, math.MaxInt32)
+	}
 	if n.Kind == yaml.ScalarNode {
 		return d.errorAt(n.Line, path, "must be %s, not %.40q", formOf(to.Type()), n.Value)
 	}

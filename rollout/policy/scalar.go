@@ -3,6 +3,7 @@ package policy
 import (
 	"math"
 	"reflect"
+	"strconv"
 	"strings"
 	"time"
 
@@ -65,6 +66,12 @@ func wholeNumber(n *yaml.Node) (int, bool) {
 	digits := strings.TrimPrefix(n.Value, "+")
 	isAmbiguous := number >= 8 && strings.HasPrefix(digits, "0") && strings.Trim(digits, "01234567_") == ""
 	return int(number), !isAmbiguous
+}
+
+// isOutOfRange reports whether the type takes numbers, and the value is one with more than 32 bits.
+func isOutOfRange(n *yaml.Node, t reflect.Type) bool {
+	number, err := strconv.ParseFloat(n.Value, 64)
+	return (t == reflect.TypeFor[int]() || t == reflect.TypeFor[intstr.IntOrString]()) && err == nil && math.Abs(number) > math.MaxInt32
 }
 
 // parseDuration is time.ParseDuration with leading days of 24 hours.
