@@ -172,14 +172,7 @@ func (a *applier) skip(w Write, reason error) {
 func (a *applier) record(w Write, err error) Outcome {
 	// These writes have nothing left to do if the object was deleted.
 	deleted := apierrors.IsNotFound(err) && slices.Contains([]Verb{ReleasePod, ReleaseRevision, RelabelPod, DeleteRevision}, w.Verb)
-	switch {
-	case err == nil:
-		w.Outcome = Done
-	case deleted || errors.Is(err, errAlreadyDone):
-		w.Outcome = AlreadyDone
-	default:
-		w.Outcome, w.Err = Failed, err
-	}
+	w = w.after(err, deleted || errors.Is(err, errAlreadyDone))
 	a.result.Writes = append(a.result.Writes, w)
 	return w.Outcome
 }

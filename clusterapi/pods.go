@@ -86,15 +86,8 @@ func (a *applier) createPod(ctx context.Context, c daemonset.PodCreate) Write {
 		_ = a.call(ctx, func(ctx context.Context) error { return a.cfg.API.DeletePod(ctx, w.Ref) })
 		w.Ref.UID = ""
 	}
-	switch {
-	case err == nil:
-		w.Outcome = Done
-	case apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause):
-		w.Outcome = Skipped // no pod is needed any more
-	case apierrors.IsAlreadyExists(err):
-		w.Outcome = AlreadyDone // an earlier create took effect, or another pod has the name
-	default:
-		w.Outcome, w.Err = Failed, err
+	if !apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause) { // otherwise no pod is needed any more
+		w = w.after(err, apierrors.IsAlreadyExists(err)) // an earlier create took effect, or another pod has the name
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -166,14 +159,8 @@ func deleteWrite(d daemonset.PodDelete) Write {
 
 func (a *applier) deletePod(ctx context.Context, d daemonset.PodDelete) Write {
 	err := a.call(ctx, func(ctx context.Context) error { return a.cfg.API.DeletePod(ctx, d.Pod) })
-	w := deleteWrite(d)
-	switch {
-	case err == nil:
-		w.Outcome = Done
-	case apierrors.IsNotFound(err), apierrors.IsConflict(err):
-		w.Outcome = AlreadyDone // no pod has this UID
-	default:
-		w.Outcome, w.Err = Failed, err
+	w := deleteWrite(d).after(err, apierrors.IsNotFound(err) || apierrors.IsConflict(err)) // no pod has this UID
+	if w.Outcome == Failed {
 		return w
 	}
 	a.mu.Lock()

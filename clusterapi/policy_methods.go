@@ -72,18 +72,13 @@ func (a *applier) createPull(ctx context.Context, m methodWrite) Write {
 	a.state.pods.ExpectCreation(pod, a.cfg.Now())
 	a.mu.Unlock()
 	stored, err := a.sendPull(ctx, m)
-	switch {
-	case err == nil:
-		w.Outcome, w.Ref.UID = Done, stored.UID
-	case apierrors.IsAlreadyExists(err):
-		w.Outcome = AlreadyDone
-	default:
-		w.Outcome, w.Err = Failed, err
+	if err == nil {
+		w.Ref.UID = stored.UID
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.state.pods.Created(pod, w.Ref.UID)
-	return w
+	return w.after(err, apierrors.IsAlreadyExists(err))
 }
 
 // checkMethods is the part of checkPlan for pulls, requests and updates.

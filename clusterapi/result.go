@@ -66,6 +66,19 @@ type Write struct {
 	Err     error // why the write failed
 }
 
+// after returns the write with the outcome of its call. If the error shows that nothing is left to do, it is no failure.
+func (w Write) after(err error, alreadyDone bool) Write {
+	switch {
+	case err == nil:
+		w.Outcome = Done
+	case alreadyDone:
+		w.Outcome = AlreadyDone
+	default:
+		w.Outcome, w.Err = Failed, err
+	}
+	return w
+}
+
 // Verb is the type of a write.
 type Verb string
 
