@@ -27,24 +27,17 @@ func (a *applier) applyRollback(ctx context.Context) {
 		stored, err := callForObject(ctx, a.Driver, a.plan.DaemonSetRef, func(ctx context.Context) (*appsv1.DaemonSet, error) {
 			return a.cfg.API.PatchDaemonSet(ctx, a.plan.DaemonSetRef, patch)
 		})
-		if err != nil {
-			a.recordFailedRollback(ctx, err)
-			return err
+		switch {
+		case err == nil:
+			a.expectUpdate(daemonset.DaemonSetKind, stored)
+			a.cfg.API.RecordEvent(ctx, a.plan.DaemonSetRef, rollback.Event)
+		case !apierrors.IsConflict(err) && !apierrors.IsNotFound(err): // a conflict needs no event, because the next sync decides again
+			note := fmt.Sprintf("Cannot roll back to revision %s: %v", rollback.Revision.Name, err)
+			a.cfg.API.RecordEvent(ctx, a.plan.DaemonSetRef, daemonset.Event{Type: corev1.EventTypeWarning, Reason: "FailedRollback", Note: truncate(note)})
 		}
-		a.expectUpdate(daemonset.DaemonSetKind, stored)
-		a.cfg.API.RecordEvent(ctx, a.plan.DaemonSetRef, rollback.Event)
-		return nil
+		return err
 	})
 	a.stop = stop // no other write depends on the rollback
-}
-
-// recordFailedRollback publishes why a rollback failed. A conflict needs no event, because the next sync decides again.
-func (a *applier) recordFailedRollback(ctx context.Context, err error) {
-	if apierrors.IsConflict(err) || apierrors.IsNotFound(err) {
-		return
-	}
-	note := fmt.Sprintf("Cannot roll back to revision %s: %v", a.plan.Rollback.Revision.Name, err)
-	a.cfg.API.RecordEvent(ctx, a.plan.DaemonSetRef, daemonset.Event{Type: corev1.EventTypeWarning, Reason: "FailedRollback", Note: truncate(note)})
 }
 
 // rollbackPatch returns the patch that kubectl rollout undo sends: the data of the revision. The resource version prevents

@@ -53,15 +53,6 @@ func (q queue) first(now time.Time) (first types.NamespacedName, due time.Time) 
 	return first, due
 }
 
-func (q queue) start(key types.NamespacedName) {
-	q[key].running, q[key].due = true, time.Time{}
-}
-
-// finish ends a sync. The next one starts after the cooldown.
-func (q queue) finish(key types.NamespacedName, earliest time.Time) {
-	q[key].running, q[key].earliest = false, earliest
-}
-
 func (q queue) len() (queued, running int) {
 	for _, it := range q {
 		if it.running {

@@ -169,7 +169,7 @@ func (r *Runner) next(workers int) (key types.NamespacedName, wait time.Duration
 	if due.After(now) {
 		return key, due.Sub(now)
 	}
-	r.queue.start(key)
+	r.queue[key].running, r.queue[key].due = true, time.Time{}
 	return key, 0
 }
 
@@ -193,5 +193,5 @@ func (r *Runner) sync(ctx context.Context, key types.NamespacedName) {
 	if result.RequeueAfter > 0 {
 		r.queue.add(key, end.Add(result.RequeueAfter))
 	}
-	r.queue.finish(key, end.Add(r.options.Cooldown))
+	it.running, it.earliest = false, end.Add(r.options.Cooldown)
 }
