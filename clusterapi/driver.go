@@ -17,6 +17,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/events"
 	"github.com/daemonplan/daemonplan/expectations"
+	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
 // Driver reconciles DaemonSets. [Driver.Sync] runs one sync in three steps, which callers can also run
@@ -276,8 +277,8 @@ func (d *Driver) recordPlan(plan daemonset.Plan, now time.Time) time.Duration {
 		return time.Millisecond
 	}
 	next := plan.NextChange
-	if r := plan.Rollout; r != nil && !r.Recheck.IsZero() && (next.IsZero() || r.Recheck.Before(next)) {
-		next = r.Recheck
+	if plan.Rollout != nil {
+		next = kube.Earlier(next, plan.Rollout.Recheck)
 	}
 	if next.IsZero() {
 		return 0

@@ -4,6 +4,8 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
 // queue contains the DaemonSets that wait for a sync, that are being synced, or that are in their cooldown. It has a
@@ -24,9 +26,7 @@ func (q queue) add(key types.NamespacedName, due time.Time) {
 		it = &item{}
 		q[key] = it
 	}
-	if it.due.IsZero() || due.Before(it.due) {
-		it.due = due
-	}
+	it.due = kube.Earlier(it.due, due)
 }
 
 // first returns the DaemonSet that is due first. DaemonSets that are being synced must wait. If the time is zero, there
@@ -42,10 +42,7 @@ func (q queue) first(now time.Time) (first types.NamespacedName, due time.Time) 
 			}
 			continue
 		}
-		at := it.due
-		if at.Before(it.earliest) {
-			at = it.earliest
-		}
+		at := kube.Later(it.due, it.earliest)
 		if due.IsZero() || at.Before(due) || at.Equal(due) && key.String() < first.String() {
 			first, due = key, at
 		}

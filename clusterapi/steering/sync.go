@@ -15,6 +15,7 @@ import (
 	"github.com/daemonplan/daemonplan/clusterapi"
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
+	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
 // syncer implements clusterapi.Syncer.
@@ -86,8 +87,8 @@ func (s *syncer) decide(ctx context.Context, o *clusterapi.Observation) (decisio
 	if err != nil {
 		return decision{}, err
 	}
-	if review := o.Now().Add(reviewInterval); !options.Record && (plan.NextChange.IsZero() || review.Before(plan.NextChange)) {
-		plan.NextChange = review // no event reports a new permission
+	if !options.Record {
+		plan.NextChange = kube.Earlier(plan.NextChange, o.Now().Add(reviewInterval)) // no event reports a new permission
 	}
 	next := decision{Decision: steer.Decide(ds, plan, o.Now(), options)}
 	if s.Gate != nil && next.Phase != steer.OtherProgram {

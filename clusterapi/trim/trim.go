@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/daemonplan/daemonplan/internal/deploytool"
+	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/placement"
 )
 
@@ -52,11 +53,10 @@ func nodeConditions(node *corev1.Node) []corev1.NodeCondition {
 	if placement.IsShuttingDown(node) {
 		return node.Status.Conditions
 	}
-	i := slices.IndexFunc(node.Status.Conditions, func(c corev1.NodeCondition) bool { return c.Type == corev1.NodeReady })
-	if i < 0 {
+	ready := kube.ReadyCondition(node)
+	if ready == nil {
 		return nil
 	}
-	ready := node.Status.Conditions[i]
 	return []corev1.NodeCondition{{Type: ready.Type, Status: ready.Status, LastTransitionTime: ready.LastTransitionTime}}
 }
 
