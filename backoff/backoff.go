@@ -54,24 +54,12 @@ type Policy struct {
 	Max     time.Duration `json:"max,omitempty"`
 }
 
-func (p Policy) initial() time.Duration {
-	if p.Initial <= 0 {
-		return min(DefaultInitial, p.max())
-	}
-	return min(p.Initial, p.max())
-}
-
-func (p Policy) max() time.Duration {
-	if p.Max <= 0 {
-		return DefaultMax
-	}
-	return p.Max
-}
+func (p Policy) max() time.Duration { return cmp.Or(max(p.Max, 0), DefaultMax) }
 
 // Next returns the entry after another failure. The delay is twice the previous one, up to the maximum.
 // It starts again with the initial delay if the entry has expired.
 func (p Policy) Next(e Entry, now time.Time) Entry {
-	delay := p.initial()
+	delay := min(cmp.Or(max(p.Initial, 0), DefaultInitial), p.max())
 	if e.Delay > 0 && !p.Expired(e, now) {
 		delay = p.max()
 		if e.Delay <= delay/2 {

@@ -1,6 +1,8 @@
 package backoff
 
 import (
+	"cmp"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -21,11 +23,7 @@ type Store struct {
 func (s *Store) Record(k Key, now time.Time) Entry {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	e, ok := s.entries[k.Owner][k]
-	if !ok {
-		e = Entry{Key: k}
-	}
-	e = s.Policy.Next(e, now)
+	e := s.Policy.Next(cmp.Or(s.entries[k.Owner][k], Entry{Key: k}), now)
 	s.put(e)
 	return e
 }
@@ -34,7 +32,7 @@ func (s *Store) Record(k Key, now time.Time) Entry {
 func (s *Store) View(owner types.UID) Entries {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return inOrder(nil, s.entries[owner])
+	return appendAll(nil, s.entries[owner]).Sorted()
 }
 
 // Save returns a copy of all entries, in order of their keys. Restore accepts them after a restart.
@@ -43,7 +41,7 @@ func (s *Store) Save() Entries {
 	defer s.mu.Unlock()
 	var all Entries
 	for _, entries := range s.entries {
-		all = inOrder(all, entries)
+		all = appendAll(all, entries)
 	}
 	return all.Sorted()
 }
@@ -91,18 +89,12 @@ func (s *Store) put(e Entry) {
 	if s.entries == nil {
 		s.entries = map[types.UID]map[Key]Entry{}
 	}
-	of := s.entries[e.Key.Owner]
-	if of == nil {
-		of = map[Key]Entry{}
-		s.entries[e.Key.Owner] = of
+	if s.entries[e.Key.Owner] == nil {
+		s.entries[e.Key.Owner] = map[Key]Entry{}
 	}
-	of[e.Key] = e
+	s.entries[e.Key.Owner][e.Key] = e
 }
 
-func inOrder(entries Entries, of map[Key]Entry) Entries {
-	entries = slices.Grow(entries, len(of))
-	for _, e := range of {
-		entries = append(entries, e)
-	}
-	return entries.Sorted()
+func appendAll(entries Entries, of map[Key]Entry) Entries {
+	return slices.AppendSeq(slices.Grow(entries, len(of)), maps.Values(of))
 }

@@ -1,6 +1,7 @@
 package clusterapi
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"sync"
@@ -48,15 +49,9 @@ type RunnerOptions struct {
 }
 
 func (o RunnerOptions) withDefaults() RunnerOptions {
-	if o.Workers <= 0 {
-		o.Workers = DefaultWorkers
-	}
-	if o.BaseRetryDelay <= 0 {
-		o.BaseRetryDelay = DefaultBaseRetryDelay
-	}
-	if o.MaxRetryDelay <= 0 {
-		o.MaxRetryDelay = DefaultMaxRetryDelay
-	}
+	o.Workers = cmp.Or(max(o.Workers, 0), DefaultWorkers)
+	o.BaseRetryDelay = cmp.Or(max(o.BaseRetryDelay, 0), DefaultBaseRetryDelay)
+	o.MaxRetryDelay = cmp.Or(max(o.MaxRetryDelay, 0), DefaultMaxRetryDelay)
 	if o.OnSync == nil {
 		o.OnSync = func(SyncRecord) {}
 	}
