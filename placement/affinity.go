@@ -67,23 +67,20 @@ func termRequirements(source *corev1.NodeSelectorTerm, term int) []requirement {
 	}
 	var valid, invalid []requirement
 	add := func(r requirement, err error) {
+		r.code, r.term = NodeAffinityMismatch, term
 		if err != nil {
 			r.code, r.problem = InvalidNodeAffinity, "does not parse: "+text.Limit(err.Error())
 			invalid = append(invalid, r)
 			return
 		}
-		r.code = NodeAffinityMismatch
 		valid = append(valid, r)
 	}
 	for i := range source.MatchExpressions {
-		r := requirement{source: &source.MatchExpressions[i], term: term, index: i}
-		var err error
-		r.label, err = parseExpression(r.source)
-		add(r, err)
+		label, err := parseExpression(&source.MatchExpressions[i])
+		add(requirement{source: &source.MatchExpressions[i], index: i, label: label}, err)
 	}
 	for i := range source.MatchFields {
-		r := requirement{source: &source.MatchFields[i], term: term, index: i, isField: true}
-		add(r, validateField(r.source))
+		add(requirement{source: &source.MatchFields[i], index: i, isField: true}, validateField(&source.MatchFields[i]))
 	}
 	return append(invalid, valid...)
 }

@@ -31,17 +31,8 @@ func (d Decision) ShouldContinueRunning() bool { return d == Run || d == Suspend
 
 // String returns the name of the constant, or Decision(n) for an unknown value.
 func (d Decision) String() string {
-	switch d {
-	case Undecided:
-		return "Undecided"
-	case Run:
-		return "Run"
-	case Keep:
-		return "Keep"
-	case Exclude:
-		return "Exclude"
-	case Suspend:
-		return "Suspend"
+	if d <= Suspend {
+		return [...]string{Undecided: "Undecided", Run: "Run", Keep: "Keep", Exclude: "Exclude", Suspend: "Suspend"}[d]
 	}
 	return "Decision(" + strconv.Itoa(int(d)) + ")"
 }

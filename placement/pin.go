@@ -1,6 +1,8 @@
 package placement
 
 import (
+	"cmp"
+
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
@@ -10,14 +12,8 @@ import (
 // controller of Kubernetes v1.37.2 passes pods to the scheduler in the same way. A nil affinity
 // gives one that has only this term. The caller owns the result.
 func PinTo(affinity *corev1.Affinity, node string) *corev1.Affinity {
-	var pinned corev1.Affinity
-	if affinity != nil {
-		pinned = *affinity
-	}
-	var nodeAffinity corev1.NodeAffinity
-	if pinned.NodeAffinity != nil {
-		nodeAffinity = *pinned.NodeAffinity
-	}
+	pinned := *cmp.Or(affinity, &corev1.Affinity{})
+	nodeAffinity := *cmp.Or(pinned.NodeAffinity, &corev1.NodeAffinity{})
 	pinned.NodeAffinity = &nodeAffinity
 	nodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution = &corev1.NodeSelector{
 		NodeSelectorTerms: []corev1.NodeSelectorTerm{{
