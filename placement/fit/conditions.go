@@ -26,13 +26,12 @@ func (m *Matcher) checkConditions(node *corev1.Node) []placement.Finding {
 		check(corev1.NodeDiskPressure, placement.NodeDiskPressure)
 		check(corev1.NodePIDPressure, placement.NodePIDPressure)
 	}
-	if !m.options.NodeConditions {
-		return findings
+	if m.options.NodeConditions {
+		if !m.hostNetwork {
+			check(corev1.NodeNetworkUnavailable, placement.NodeNetworkUnavailable)
+		}
+		check(corev1.NodeReady, placement.NodeNotReady)
 	}
-	if !m.hostNetwork {
-		check(corev1.NodeNetworkUnavailable, placement.NodeNetworkUnavailable)
-	}
-	check(corev1.NodeReady, placement.NodeNotReady)
 	return findings
 }
 

@@ -38,13 +38,13 @@ func usersOf(others []*podUsage, uses func(*podUsage) bool) []placement.Holder {
 	return users
 }
 
-// conflict describes a host port or disk that users do not share.
-func conflict(subject string, users []placement.Holder) *placement.Contention {
-	return contention(amount{name: corev1.ResourceName(subject), value: 1}, 0, 1, users)
+// conflict returns the finding for a host port or disk that users do not share.
+func conflict(code placement.Code, field, subject string, users []placement.Holder) placement.Finding {
+	c := contention(amount{name: corev1.ResourceName(subject), value: 1}, 0, 1, users)
+	return placement.Finding{Code: code, Field: field, Contention: c, Detail: c.Subject + " is " + holders.Users(c)}
 }
 
-// shortageText describes a resource of which too little is free.
-func shortageText(c *placement.Contention) string { return c.Subject + ": " + holders.Amounts(c) }
-
-// conflictText describes a host port or disk that other pods do not share.
-func conflictText(c *placement.Contention) string { return c.Subject + " is " + holders.Users(c) }
+// shortage returns the finding for a resource of which too little is free.
+func shortage(code placement.Code, field string, c *placement.Contention) placement.Finding {
+	return placement.Finding{Code: code, Field: field, Contention: c, Detail: c.Subject + ": " + holders.Amounts(c)}
+}

@@ -60,13 +60,9 @@ func (m *Matcher) checkHostPorts(others []*podUsage) []placement.Finding {
 	for _, port := range m.ports {
 		users := usersOf(others, func(u *podUsage) bool { return slices.ContainsFunc(u.ports, port.conflictsWith) })
 		if len(users) > 0 {
-			c := conflict(string(port.protocol)+" "+port.address+":"+strconv.Itoa(int(port.port)), users)
-			findings = append(findings, placement.Finding{
-				Code:       placement.HostPortTaken,
-				Field:      "spec.containers.ports",
-				Contention: c,
-				Detail:     "host port " + conflictText(c),
-			})
+			f := conflict(placement.HostPortTaken, "spec.containers.ports", string(port.protocol)+" "+port.address+":"+strconv.Itoa(int(port.port)), users)
+			f.Detail = "host port " + f.Detail
+			findings = append(findings, f)
 		}
 	}
 	return findings

@@ -55,25 +55,24 @@ func (m *Matcher) checkResources(node *corev1.Node, others []*podUsage, own []*c
 				continue
 			}
 		}
-		findings = append(findings, shortage(request, free, total, others))
+		findings = append(findings, insufficient(request, free, total, others))
 	}
 	return append(limit(findings), limit(unknown)...)
 }
 
-// shortage returns the finding for a resource of which too little is free.
-func shortage(request amount, free, total int64, others []*podUsage) placement.Finding {
+// insufficient returns the finding for a request that does not fit.
+func insufficient(request amount, free, total int64, others []*podUsage) placement.Finding {
 	var users []placement.Holder
 	for _, other := range others {
 		if used := other.request(request.name); used > 0 {
 			users = append(users, other.holder(request.name, used))
 		}
 	}
-	c := contention(request, free, total, users)
-	finding := placement.Finding{Code: placement.InsufficientResources, Contention: c, Detail: shortageText(c)}
-	if request.name != corev1.ResourcePods {
-		finding.Field = requestsField
+	field := requestsField
+	if request.name == corev1.ResourcePods {
+		field = ""
 	}
-	return finding
+	return shortage(placement.InsufficientResources, field, contention(request, free, total, users))
 }
 
 // invalidRequest returns why the API server rejects a request, or "" if it is valid.

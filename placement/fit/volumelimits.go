@@ -25,10 +25,7 @@ func (m *Matcher) checkVolumeLimits(node *corev1.Node, others []*podUsage) []pla
 		request := amount{name: limitName(kind), value: int64(m.attached[kind].Difference(attached).Len())}
 		free := limit - int64(attached.Len())
 		if request.value > 0 && request.value > free {
-			c := contention(request, free, limit, users)
-			findings = append(findings, placement.Finding{
-				Code: placement.VolumeCountExceeded, Field: volumesField, Contention: c, Detail: shortageText(c),
-			})
+			findings = append(findings, shortage(placement.VolumeCountExceeded, volumesField, contention(request, free, limit, users)))
 		}
 	}
 	return findings

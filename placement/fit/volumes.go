@@ -90,10 +90,7 @@ func (m *Matcher) checkVolumeConflicts(others []*podUsage) []placement.Finding {
 			return slices.ContainsFunc(u.disks, func(used disk) bool { return m.conflicts(d, used) })
 		})
 		if len(users) > 0 {
-			c := conflict(string(d.kind)+" "+d.id, users)
-			findings = append(findings, placement.Finding{
-				Code: placement.VolumeConflict, Field: volumesField, Contention: c, Detail: conflictText(c),
-			})
+			findings = append(findings, conflict(placement.VolumeConflict, volumesField, string(d.kind)+" "+d.id, users))
 		}
 	}
 	return findings
