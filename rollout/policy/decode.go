@@ -1,6 +1,7 @@
 package policy
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"reflect"
@@ -50,14 +51,8 @@ func (d *decoder) mismatch(n *yaml.Node, to reflect.Value, path string) error {
 	if isOutOfRange(n, to.Type()) {
 		return d.errorAt(n.Line, path, "%.40q is out of range; write a number from 0 to %d", n.Value, math.MaxInt32)
 	}
-	if n.Kind == yaml.ScalarNode {
-		return d.errorAt(n.Line, path, "must be %s, not %.40q", formOf(to.Type()), n.Value)
-	}
-	given := "a list"
-	if n.Kind == yaml.MappingNode {
-		given = "a mapping"
-	}
-	return d.errorAt(n.Line, path, "must be %s, not %s", formOf(to.Type()), given)
+	given := map[yaml.Kind]string{yaml.SequenceNode: "a list", yaml.MappingNode: "a mapping"}[n.Kind]
+	return d.errorAt(n.Line, path, "must be %s, not %s", formOf(to.Type()), cmp.Or(given, fmt.Sprintf("%.40q", n.Value)))
 }
 
 // list reads a list. A single text counts as a list of one.

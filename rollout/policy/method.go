@@ -19,15 +19,3 @@ func InPlace() rollout.Policy { return withMethod(rollout.Method{PrePull: true, 
 func withMethod(m rollout.Method) rollout.Policy {
 	return rollout.Policy{Rules: rollout.Rules{Method: m, LimitDamage: true}}
 }
-
-func (b *builder) addMethod(s *Spec) {
-	if s.PrePull {
-		b.add(PrePull())
-	}
-	if s.Gate != "" {
-		b.add(Gate(s.Gate))
-	}
-	if s.InPlace {
-		b.add(InPlace())
-	}
-}
