@@ -183,9 +183,16 @@ func (a *applier) record(w Write, err error) Outcome {
 	return w.Outcome
 }
 
-// expectUpdate makes the next sync wait until the cache shows this version of the object.
-func (a *applier) expectUpdate(kind daemonset.Kind, o metav1.Object) {
+// updated returns the error of an update. After a success, it makes the next sync wait until the cache shows the stored object.
+func (a *applier) updated(kind daemonset.Kind, stored metav1.Object, err error) error {
+	if err != nil {
+		return err
+	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.state.objects.ExpectUpdate(object(kind, o.GetNamespace(), o.GetName()), o.GetResourceVersion(), a.cfg.Now())
+	if kind == daemonset.RevisionKind {
+		a.revisions[stored.GetName()] = stored.GetResourceVersion()
+	}
+	a.state.objects.ExpectUpdate(object(kind, stored.GetNamespace(), stored.GetName()), stored.GetResourceVersion(), a.cfg.Now())
+	return nil
 }

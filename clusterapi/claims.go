@@ -80,10 +80,7 @@ func (a *applier) claim(ctx context.Context, claim daemonset.Claim) error {
 	revision, err := callForObject(ctx, a.Driver, claim.Ref, func(ctx context.Context) (*appsv1.ControllerRevision, error) {
 		return a.cfg.API.PatchRevision(ctx, claim.Ref, mergePatch(metadata))
 	})
-	if err == nil {
-		a.updatedRevision(revision)
-	}
-	return err
+	return a.updated(daemonset.RevisionKind, revision, err)
 }
 
 // applyRelabels changes the revision hash of pods whose revision is a duplicate. applyRevisions then deletes the
@@ -101,10 +98,7 @@ func (a *applier) patchPod(ctx context.Context, ref daemonset.Ref, metadata map[
 	pod, err := callForObject(ctx, a.Driver, ref, func(ctx context.Context) (*corev1.Pod, error) {
 		return a.cfg.API.PatchPod(ctx, ref, mergePatch(metadata))
 	})
-	if err == nil {
-		a.expectUpdate(daemonset.PodKind, pod)
-	}
-	return err
+	return a.updated(daemonset.PodKind, pod, err)
 }
 
 func mergePatch(metadata map[string]any) []byte {

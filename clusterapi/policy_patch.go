@@ -30,10 +30,9 @@ func (a *applier) sendPatch(ctx context.Context, m methodWrite) Write {
 		}
 		return nil, errNoUpdater
 	})
-	switch err = PatchError(err, corev1.Resource("pods"), w.Ref); {
+	switch err = PatchError(a.updated(daemonset.PodKind, stored, err), corev1.Resource("pods"), w.Ref); {
 	case err == nil:
 		w.Outcome = Done
-		a.expectUpdate(daemonset.PodKind, stored)
 	case apierrors.IsConflict(err), apierrors.IsNotFound(err):
 		w.Outcome = Skipped
 	case w.Verb == UpdatePod && (isImmutable(err) || errors.Is(err, errNoUpdater)):

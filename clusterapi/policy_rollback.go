@@ -27,9 +27,8 @@ func (a *applier) applyRollback(ctx context.Context) {
 		stored, err := callForObject(ctx, a.Driver, a.plan.DaemonSetRef, func(ctx context.Context) (*appsv1.DaemonSet, error) {
 			return a.cfg.API.PatchDaemonSet(ctx, a.plan.DaemonSetRef, patch)
 		})
-		switch {
+		switch err = a.updated(daemonset.DaemonSetKind, stored, err); {
 		case err == nil:
-			a.expectUpdate(daemonset.DaemonSetKind, stored)
 			a.cfg.API.RecordEvent(ctx, a.plan.DaemonSetRef, rollback.Event)
 		case !apierrors.IsConflict(err) && !apierrors.IsNotFound(err): // a conflict needs no event, because the next sync decides again
 			note := fmt.Sprintf("Cannot roll back to revision %s: %v", rollback.Revision.Name, err)

@@ -105,15 +105,7 @@ func (a *applier) updateRevision(ctx context.Context, ref daemonset.Ref, revisio
 	stored, err := callForObject(ctx, a.Driver, ref, func(ctx context.Context) (*appsv1.ControllerRevision, error) {
 		return a.cfg.API.UpdateRevision(ctx, revision)
 	})
-	if err == nil {
-		a.updatedRevision(stored)
-	}
-	return err
-}
-
-func (a *applier) updatedRevision(revision *appsv1.ControllerRevision) {
-	a.revisions[revision.Name] = revision.ResourceVersion
-	a.expectUpdate(daemonset.RevisionKind, revision)
+	return a.updated(daemonset.RevisionKind, stored, err)
 }
 
 // applyCollision increments the collision count, so that the next plan computes another hash. If the count has

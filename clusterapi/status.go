@@ -64,8 +64,5 @@ func (a *applier) updateStatus(ctx context.Context, ds *appsv1.DaemonSet) error 
 	stored, err := callForObject(ctx, a.Driver, a.plan.DaemonSetRef, func(ctx context.Context) (*appsv1.DaemonSet, error) {
 		return a.cfg.API.UpdateStatus(ctx, ds)
 	})
-	if err == nil {
-		a.expectUpdate(daemonset.DaemonSetKind, stored)
-	}
-	return err
+	return a.updated(daemonset.DaemonSetKind, stored, err)
 }
