@@ -140,7 +140,8 @@ func (a *applier) run(ctx context.Context) {
 	}
 }
 
-// write sends one write and records its outcome. If it fails, the following writes are skipped.
+// write sends one write and records its outcome. If it fails, the following writes are skipped, except
+// after the deletion of a revision or a rollback, on which nothing depends.
 func (a *applier) write(ctx context.Context, w Write, send func() error) {
 	if err := a.stopped(ctx); err != nil {
 		a.skip(w, err)
@@ -153,7 +154,7 @@ func (a *applier) write(ctx context.Context, w Write, send func() error) {
 	switch outcome := a.record(w, err); {
 	case errors.Is(err, errCollision):
 		a.stop = errCollision
-	case outcome == Failed:
+	case outcome == Failed && w.Verb != DeleteRevision && w.Verb != RollBack:
 		a.stop = errEarlierWrite
 	}
 }

@@ -203,11 +203,8 @@ func eventFor(w Write) (event daemonset.Event, ok bool) {
 // inParallel calls f for all items and returns the results in the same order. A positive limit is the largest
 // number of parallel calls.
 func inParallel[T any](limit int, items []T, f func(T) Write) []Write {
-	if limit <= 0 {
-		limit = max(len(items), 1)
-	}
 	writes := make([]Write, len(items))
-	slots := make(chan struct{}, limit)
+	slots := make(chan struct{}, cmp.Or(max(limit, 0), len(items)))
 	var calls sync.WaitGroup
 	for i, item := range items {
 		slots <- struct{}{}

@@ -18,7 +18,6 @@ func (a *applier) applyRollback(ctx context.Context) {
 	if rollback == nil {
 		return
 	}
-	stop := a.stop
 	a.write(ctx, Write{Verb: RollBack, Ref: a.plan.DaemonSetRef}, func() error {
 		patch, err := a.rollbackPatch(rollback.Revision)
 		if err != nil {
@@ -36,7 +35,6 @@ func (a *applier) applyRollback(ctx context.Context) {
 		}
 		return err
 	})
-	a.stop = stop // no other write depends on the rollback
 }
 
 // rollbackPatch returns the patch that kubectl rollout undo sends: the data of the revision. The resource version prevents

@@ -44,11 +44,9 @@ func (a *applier) applyRevision(ctx context.Context, change daemonset.RevisionCh
 		a.write(ctx, w, func() error { return a.updateRevision(ctx, w.Ref, revision) })
 	case daemonset.DeleteRevision:
 		w.Verb = DeleteRevision
-		stop := a.stop
 		a.write(ctx, w, func() error {
 			return a.call(ctx, func(ctx context.Context) error { return a.cfg.API.DeleteRevision(ctx, w.Ref) })
 		})
-		a.stop = stop // nothing depends on the deletion
 	default:
 		return w
 	}
