@@ -63,13 +63,7 @@ func checkPlan(plan daemonset.Plan) error {
 	if slices.ContainsFunc(plan.Deletes, func(d daemonset.PodDelete) bool { return d.Pod.UID == "" }) {
 		return errNoUID
 	}
-	if slices.ContainsFunc(plan.Pulls, func(p daemonset.PodPull) bool { return p.Pod == nil }) {
-		return errors.New("clusterapi: the plan has a pull without a pod")
-	}
-	if slices.ContainsFunc(methodWrites(plan), methodWrite.lacksUID) {
-		return errNoUID
-	}
-	return nil
+	return checkMethods(plan)
 }
 
 // beginApply locks the state of the DaemonSet, if the observation is still the basis of the next plan.

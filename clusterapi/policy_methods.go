@@ -3,6 +3,8 @@ package clusterapi
 import (
 	"context"
 	"encoding/json"
+	"errors"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -77,4 +79,15 @@ func (a *applier) createPull(ctx context.Context, m methodWrite) Write {
 	defer a.mu.Unlock()
 	a.state.pods.Created(pod, w.Ref.UID)
 	return w.after(err, apierrors.IsAlreadyExists(err))
+}
+
+// checkMethods is the part of checkPlan for pulls, requests and updates.
+func checkMethods(plan daemonset.Plan) error {
+	if slices.ContainsFunc(plan.Pulls, func(p daemonset.PodPull) bool { return p.Pod == nil }) {
+		return errors.New("clusterapi: the plan has a pull without a pod")
+	}
+	if slices.ContainsFunc(methodWrites(plan), methodWrite.lacksUID) {
+		return errNoUID
+	}
+	return nil
 }

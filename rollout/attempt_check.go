@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 )
 
-// Notes tell [Rules.Validate] and [Rules.Ineffective] about the functions of a policy. They do not change what the functions do.
+// Notes tell [Rules.Validate] and [Rules.Warning] about the functions of a policy. They do not change what the functions do.
 // Package policy sets them, and your own policies need none.
 type Notes struct {
 	Err        error  // why the policy is invalid
@@ -103,16 +103,8 @@ func (r *Rules) validateGate() error {
 	return nil
 }
 
-// Warning returns the text of [Rules.Ineffective], or is empty.
-func (r *Rules) Warning(pace Pace) string {
-	if err := r.Ineffective(pace); err != nil {
-		return err.Error()
-	}
-	return ""
-}
-
-// Ineffective names the first part of the policy that has no effect, or is nil. The pace shows whether Policy.Update orders the nodes.
-func (r *Rules) Ineffective(pace Pace) error {
+// Warning names the first part of the policy that has no effect, or is nil. The pace shows whether Policy.Update orders the nodes.
+func (r *Rules) Warning(pace Pace) error {
 	const noStage = "has no effect without canary, steps or waves"
 	switch {
 	case r.Notes.Warning != nil || len(r.Stages) > 0:
