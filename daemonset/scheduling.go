@@ -9,6 +9,7 @@ import (
 	resourcev1 "k8s.io/api/resource/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/placement"
 	"github.com/daemonplan/daemonplan/placement/fit"
 	"github.com/daemonplan/daemonplan/rollout"
@@ -80,12 +81,12 @@ func (c *cluster) loadOtherPods(o Objects) {
 	listed := make(map[types.NamespacedName]bool, len(o.OtherPods))
 	for _, pod := range o.OtherPods {
 		if pod != nil {
-			listed[keyOf(&pod.ObjectMeta)] = true
+			listed[kube.KeyOf(pod)] = true
 			c.replaceOtherPod(nil, pod)
 		}
 	}
 	for _, pod := range o.Pods {
-		if !listed[keyOf(&pod.ObjectMeta)] {
+		if !listed[kube.KeyOf(pod)] {
 			c.replaceOtherPod(nil, pod)
 		}
 	}

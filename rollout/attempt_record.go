@@ -117,34 +117,22 @@ func decodeRecord(data []byte) (Record, error) {
 }
 
 // Equal reports whether two records have the same meaning.
-func (r *Record) Equal(o *Record) bool {
-	sameAttempt := r.Version == o.Version && r.Attempt == o.Attempt && r.Started.Equal(o.Started) && r.StaleApproval == o.StaleApproval
-	sameRevisions := r.Stable == o.Stable && r.Previous == o.Previous && r.KeepStable == o.KeepStable
-	return sameAttempt && sameRevisions && r.sameProgress(o) && r.sameWaits(o) && r.sameBlame(o) && r.sameRejections(o)
-}
-
-func (r *Record) sameRejections(o *Record) bool {
-	return slices.Equal(r.Rejected, o.Rejected) && r.Orders == o.Orders && r.Retried == o.Retried &&
-		r.Undone == o.Undone && slices.Equal(r.UndoneOn, o.UndoneOn)
-}
-
-func (r *Record) sameBlame(o *Record) bool {
-	return slices.Equal(r.Sick, o.Sick) && slices.Equal(r.Suspects, o.Suspects) && slices.Equal(r.Tolerated, o.Tolerated) &&
+func (r *Record) Equal(o *Record) bool { //nolint:cyclop // one list of fields, in their order
+	sameWait := func(a, b PullWait) bool {
+		return a.Since.Equal(b.Since) && a.Rejection == b.Rejection && a.Delayed == b.Delayed
+	}
+	return r.Version == o.Version && r.Attempt == o.Attempt && r.Started.Equal(o.Started) &&
+		r.Stable == o.Stable && r.Previous == o.Previous &&
+		slices.Equal(r.Rejected, o.Rejected) && r.Orders == o.Orders && r.Retried == o.Retried &&
+		r.Undone == o.Undone && slices.Equal(r.UndoneOn, o.UndoneOn) &&
+		r.Stages == o.Stages && r.Passed == o.Passed && r.Opened.Equal(o.Opened) &&
+		slices.Equal(r.Chosen, o.Chosen) && slices.Equal(r.Failed, o.Failed) && slices.Equal(r.Early, o.Early) && slices.Equal(r.PodRemoved, o.PodRemoved) &&
+		maps.EqualFunc(r.Pools, o.Pools, slices.Equal) && slices.Equal(r.Baked, o.Baked) && maps.Equal(r.Failures, o.Failures) &&
+		slices.Equal(r.Sick, o.Sick) && slices.Equal(r.Suspects, o.Suspects) && slices.Equal(r.Tolerated, o.Tolerated) &&
 		slices.EqualFunc(r.Outages, o.Outages, time.Time.Equal) && maps.EqualFunc(r.Unsteady, o.Unsteady, time.Time.Equal) &&
-		maps.Equal(r.Failures, o.Failures)
-}
-
-func (r *Record) sameProgress(o *Record) bool {
-	return r.Stages == o.Stages && r.Passed == o.Passed && r.Opened.Equal(o.Opened) &&
-		slices.Equal(r.Chosen, o.Chosen) && slices.Equal(r.Failed, o.Failed) && slices.Equal(r.Early, o.Early) &&
-		maps.EqualFunc(r.Pools, o.Pools, slices.Equal) && slices.Equal(r.Baked, o.Baked) && slices.Equal(r.PodRemoved, o.PodRemoved)
-}
-
-func (r *Record) sameWaits(o *Record) bool {
-	return maps.EqualFunc(r.Awaited, o.Awaited, time.Time.Equal) && r.LastAwaited.Equal(o.LastAwaited) && r.SkipPulls == o.SkipPulls && r.Promoted == o.Promoted &&
-		maps.EqualFunc(r.PullWaits, o.PullWaits, func(a, b PullWait) bool {
-			return a.Since.Equal(b.Since) && a.Rejection == b.Rejection && a.Delayed == b.Delayed
-		})
+		maps.EqualFunc(r.Awaited, o.Awaited, time.Time.Equal) && r.LastAwaited.Equal(o.LastAwaited) &&
+		maps.EqualFunc(r.PullWaits, o.PullWaits, sameWait) && r.SkipPulls == o.SkipPulls && r.Promoted == o.Promoted &&
+		r.StaleApproval == o.StaleApproval && r.KeepStable == o.KeepStable
 }
 
 // Digest stands for a text, such as the name of a node. Names could exceed the size limit of annotations. A digest has 48 bits,

@@ -2,11 +2,12 @@ package rollout
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
 // Node is a node with the pods of the DaemonSet on it.
@@ -88,12 +89,11 @@ const (
 // If the Ready condition has no time and minReadySeconds is set, the pod never becomes available, as in
 // Kubernetes v1.37.2. Then availableAt is zero, too. After a [Patch], only the new containers count.
 func HealthOf(pod *corev1.Pod, minReadySeconds int32, now time.Time) (health Health, availableAt time.Time) {
-	isReady := func(c corev1.PodCondition) bool { return c.Type == corev1.PodReady }
-	i := slices.IndexFunc(pod.Status.Conditions, isReady)
-	if i < 0 || pod.Status.Conditions[i].Status != corev1.ConditionTrue {
+	ready := kube.PodCondition(pod, corev1.PodReady)
+	if ready == nil || ready.Status != corev1.ConditionTrue {
 		return NotReady, time.Time{}
 	}
-	since, finished := afterPatch(pod, pod.Status.Conditions[i].LastTransitionTime.Time)
+	since, finished := afterPatch(pod, ready.LastTransitionTime.Time)
 	if !finished {
 		return NotReady, time.Time{}
 	}

@@ -12,11 +12,9 @@ import (
 // ReadyChanged returns when the pod became ready or not ready. Without a Ready condition, it is the creation time.
 // A [Patch] and the start of its containers count as such a change.
 func ReadyChanged(pod *corev1.Pod) time.Time {
-	for i := range pod.Status.Conditions {
-		if c := &pod.Status.Conditions[i]; c.Type == corev1.PodReady {
-			since, _ := afterPatch(pod, c.LastTransitionTime.Time)
-			return since
-		}
+	if ready := kube.PodCondition(pod, corev1.PodReady); ready != nil {
+		since, _ := afterPatch(pod, ready.LastTransitionTime.Time)
+		return since
 	}
 	return pod.CreationTimestamp.Time
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/clusterapi"
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/placement"
 )
 
@@ -119,7 +120,7 @@ func (cl *Client) GetRevision(ctx context.Context, key types.NamespacedName) (*a
 
 // CreatePod creates the pod.
 func (cl *Client) CreatePod(ctx context.Context, pod *corev1.Pod) (*corev1.Pod, error) {
-	r := request{call: CreatePod, key: keyOf(pod)}
+	r := request{call: CreatePod, key: kube.KeyOf(pod)}
 	r.node, _ = placement.TargetNode(pod)
 	return call(ctx, cl, r, func() (*corev1.Pod, error) { return copied(cl.cluster.pods.create(copyOf(pod))) })
 }
@@ -141,14 +142,14 @@ func (cl *Client) DeletePod(ctx context.Context, pod daemonset.Ref) error {
 
 // CreateRevision creates the revision.
 func (cl *Client) CreateRevision(ctx context.Context, revision *appsv1.ControllerRevision) (*appsv1.ControllerRevision, error) {
-	return call(ctx, cl, request{call: CreateRevision, key: keyOf(revision)}, func() (*appsv1.ControllerRevision, error) {
+	return call(ctx, cl, request{call: CreateRevision, key: kube.KeyOf(revision)}, func() (*appsv1.ControllerRevision, error) {
 		return copied(cl.cluster.revisions.create(copyOf(revision)))
 	})
 }
 
 // UpdateRevision replaces the revision.
 func (cl *Client) UpdateRevision(ctx context.Context, revision *appsv1.ControllerRevision) (*appsv1.ControllerRevision, error) {
-	return call(ctx, cl, request{call: UpdateRevision, key: keyOf(revision)}, func() (*appsv1.ControllerRevision, error) {
+	return call(ctx, cl, request{call: UpdateRevision, key: kube.KeyOf(revision)}, func() (*appsv1.ControllerRevision, error) {
 		return copied(cl.cluster.revisions.update(copyOf(revision)))
 	})
 }
@@ -177,7 +178,7 @@ func (cl *Client) PatchDaemonSet(ctx context.Context, ref daemonset.Ref, patch [
 
 // UpdateStatus replaces the status of the DaemonSet.
 func (cl *Client) UpdateStatus(ctx context.Context, ds *appsv1.DaemonSet) (*appsv1.DaemonSet, error) {
-	return call(ctx, cl, request{call: UpdateDaemonSetStatus, key: keyOf(ds)}, func() (*appsv1.DaemonSet, error) {
+	return call(ctx, cl, request{call: UpdateDaemonSetStatus, key: kube.KeyOf(ds)}, func() (*appsv1.DaemonSet, error) {
 		return copied(cl.cluster.daemonSets.updateStatus(copyOf(ds)))
 	})
 }

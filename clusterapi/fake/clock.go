@@ -8,6 +8,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
 // task is an object that a simulated component changes at some time.
@@ -86,7 +88,7 @@ func (c *Cluster) nodeChanged(old, node *corev1.Node) {
 	if node == nil {
 		c.deletedNodes[old.Name] = c.now
 		delete(c.nodeHealth, old.Name)
-		delete(c.tasks, task{kind: nodeTask, key: keyOf(old)})
+		delete(c.tasks, task{kind: nodeTask, key: kube.KeyOf(old)})
 		c.schedulePodsOn(old.Name)
 		return
 	}
@@ -98,7 +100,7 @@ func (c *Cluster) nodeChanged(old, node *corev1.Node) {
 func (c *Cluster) podChanged(old, pod *corev1.Pod) {
 	if pod == nil {
 		delete(c.phaseStart, old.UID)
-		delete(c.tasks, task{kind: podTask, key: keyOf(old)})
+		delete(c.tasks, task{kind: podTask, key: kube.KeyOf(old)})
 		for _, other := range c.pods.objects {
 			if owners := other.OwnerReferences; len(owners) > 0 && owners[0].UID == old.UID {
 				c.scheduleIfGarbage(other)

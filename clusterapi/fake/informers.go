@@ -8,6 +8,8 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
 // Lag makes a cache of a client stale. The zero value means that the cache is current.
@@ -43,7 +45,7 @@ func (e Event) object() string {
 	if obj == nil {
 		obj = e.Old
 	}
-	return string(e.Kind) + " " + keyOf(obj).String()
+	return string(e.Kind) + " " + kube.KeyOf(obj).String()
 }
 
 // Handlers contains one function per kind. The old object is nil for an add, and the new one is nil for a

@@ -99,7 +99,7 @@ func phaseOf(pod *corev1.Pod) podPhase {
 		return podPending
 	case pod.Generation > 1 && (hasNewImage(pod) || lacksImage(pod)):
 		return podBound
-	case isReady(pod):
+	case kube.IsReady(pod):
 		return podReady
 	case pod.Status.Phase == corev1.PodRunning:
 		return podRunning
@@ -120,7 +120,7 @@ func (c *Cluster) editPod(at time.Time, change func(pod *corev1.Pod)) podChange 
 
 // schedulePod schedules the next change of a pod.
 func (c *Cluster) schedulePod(pod *corev1.Pod) {
-	t := task{kind: podTask, key: keyOf(pod)}
+	t := task{kind: podTask, key: kube.KeyOf(pod)}
 	if next := c.nextChange(pod); next.apply != nil {
 		c.tasks[t] = next.at
 	} else {
@@ -231,33 +231,18 @@ func (c *Cluster) withJitter(pod *corev1.Pod, phase podPhase, d time.Duration) t
 	return d + time.Duration(float64(d)*0.2*share)
 }
 
-func isReady(pod *corev1.Pod) bool {
-	ready := podCondition(pod, corev1.PodReady)
-	return ready != nil && ready.Status == corev1.ConditionTrue
-}
-
 func (c *Cluster) finishPod(pod *corev1.Pod, phase corev1.PodPhase) {
 	pod.Status.Phase = phase
 	c.setCondition(pod, corev1.PodReady, corev1.ConditionFalse)
 }
 
 func (c *Cluster) setCondition(pod *corev1.Pod, name corev1.PodConditionType, status corev1.ConditionStatus) {
-	condition := podCondition(pod, name)
+	condition := kube.PodCondition(pod, name)
 	if condition == nil {
 		pod.Status.Conditions = append(pod.Status.Conditions, corev1.PodCondition{Type: name})
-		condition = podCondition(pod, name)
+		condition = kube.PodCondition(pod, name)
 	}
 	if condition.Status != status {
 		*condition = corev1.PodCondition{Type: name, Status: status, LastTransitionTime: c.timestamp()}
 	}
-}
-
-// podCondition returns a pointer to a condition in the pod, or nil.
-func podCondition(pod *corev1.Pod, name corev1.PodConditionType) *corev1.PodCondition {
-	for i := range pod.Status.Conditions {
-		if pod.Status.Conditions[i].Type == name {
-			return &pod.Status.Conditions[i]
-		}
-	}
-	return nil
 }

@@ -5,6 +5,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/internal/lifecycle"
 )
 
@@ -32,7 +33,7 @@ func (c *Cluster) SetNodeHealth(name string, health Health) {
 
 // scheduleNode schedules an update of the node if its status or taints are outdated.
 func (c *Cluster) scheduleNode(node *corev1.Node) {
-	t := task{kind: nodeTask, key: keyOf(node)}
+	t := task{kind: nodeTask, key: kube.KeyOf(node)}
 	updated := copyOf(node)
 	c.showHealth(updated)
 	if equality.Semantic.DeepEqual(updated, node) {
@@ -49,7 +50,7 @@ func (c *Cluster) updateNode(node *corev1.Node) {
 		return
 	}
 	for _, pod := range c.pods.objects.in("") {
-		if pod.Spec.NodeName == node.Name && isReady(pod) {
+		if pod.Spec.NodeName == node.Name && kube.IsReady(pod) {
 			c.pods.edit(pod, func(pod *corev1.Pod) { c.setCondition(pod, corev1.PodReady, corev1.ConditionFalse) })
 		}
 	}

@@ -125,7 +125,3 @@ func copied[T Object](obj T, err error) (T, error) {
 	}
 	return copyOf(obj), nil
 }
-
-func keyOf(obj metav1.Object) types.NamespacedName {
-	return types.NamespacedName{Namespace: obj.GetNamespace(), Name: obj.GetName()}
-}

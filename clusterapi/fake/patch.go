@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
 // patch applies a JSON merge patch to the metadata of an object.
@@ -31,7 +32,7 @@ func (s *store[T]) patchedCopy(ref daemonset.Ref, mergePatch []byte) (T, error) 
 	if *metadata, err = patched(metadata, mergePatch); err != nil {
 		return nil, apierrors.NewBadRequest("invalid patch: " + err.Error())
 	}
-	if keyOf(obj) != keyOf(stored) {
+	if kube.KeyOf(obj) != kube.KeyOf(stored) {
 		return nil, apierrors.NewBadRequest("a patch cannot change the name of an object")
 	}
 	return obj, nil

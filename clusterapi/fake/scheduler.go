@@ -7,6 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/placement"
 )
 
@@ -23,10 +24,10 @@ func (c *Cluster) nextSchedulerChange(pod *corev1.Pod, since time.Time) podChang
 			pod.Spec.NodeName = node
 			c.setCondition(pod, corev1.PodScheduled, corev1.ConditionTrue)
 		})
-	case podCondition(pod, corev1.PodScheduled) == nil:
+	case kube.PodCondition(pod, corev1.PodScheduled) == nil:
 		return c.editPod(at, func(pod *corev1.Pod) {
 			c.setCondition(pod, corev1.PodScheduled, corev1.ConditionFalse)
-			podCondition(pod, corev1.PodScheduled).Reason = corev1.PodReasonUnschedulable
+			kube.PodCondition(pod, corev1.PodScheduled).Reason = corev1.PodReasonUnschedulable
 		})
 	}
 	return podChange{}

@@ -40,12 +40,12 @@ func (l objectList[T]) get(key types.NamespacedName) T {
 // update applies a change. The old object is nil for a create, and the new one for a delete.
 func (l *objectList[T]) update(old, obj T) {
 	if obj == nil {
-		if i, found := l.search(keyOf(old)); found {
+		if i, found := l.search(kube.KeyOf(old)); found {
 			*l = slices.Delete(*l, i, i+1)
 		}
 		return
 	}
-	if i, found := l.search(keyOf(obj)); found {
+	if i, found := l.search(kube.KeyOf(obj)); found {
 		(*l)[i] = obj
 	} else {
 		*l = slices.Insert(*l, i, obj)
@@ -87,7 +87,7 @@ func (s *store[T]) adds() []Event {
 // put stores an object with a new resource version. The store owns obj.
 func (s *store[T]) put(obj T) T {
 	s.setVersion(obj)
-	s.apply(s.objects.get(keyOf(obj)), obj)
+	s.apply(s.objects.get(kube.KeyOf(obj)), obj)
 	return obj
 }
 
@@ -146,11 +146,11 @@ func (s *store[T]) create(obj T) (T, error) {
 	if err := s.cluster.checkQuota(obj); err != nil {
 		return nil, err
 	}
-	if s.objects.get(keyOf(obj)) != nil {
+	if s.objects.get(kube.KeyOf(obj)) != nil {
 		return nil, apierrors.NewAlreadyExists(s.resource, obj.GetName())
 	}
-	s.created[keyOf(obj)]++
-	obj.SetUID(s.cluster.randomUID(s.kind, keyOf(obj), s.created[keyOf(obj)]))
+	s.created[kube.KeyOf(obj)]++
+	obj.SetUID(s.cluster.randomUID(s.kind, kube.KeyOf(obj), s.created[kube.KeyOf(obj)]))
 	obj.SetCreationTimestamp(s.cluster.timestamp())
 	return s.put(obj), nil
 }
@@ -164,7 +164,7 @@ func (s *store[T]) check(obj, stored T) error {
 }
 
 func (s *store[T]) update(obj T) (T, error) {
-	stored, err := s.find(keyOf(obj), obj.GetUID(), obj.GetResourceVersion())
+	stored, err := s.find(kube.KeyOf(obj), obj.GetUID(), obj.GetResourceVersion())
 	if err != nil {
 		return nil, err
 	}
@@ -183,7 +183,7 @@ func (s *store[T]) update(obj T) (T, error) {
 }
 
 func (s *store[T]) updateStatus(obj T) (T, error) {
-	stored, err := s.find(keyOf(obj), obj.GetUID(), obj.GetResourceVersion())
+	stored, err := s.find(kube.KeyOf(obj), obj.GetUID(), obj.GetResourceVersion())
 	if err != nil {
 		return nil, err
 	}

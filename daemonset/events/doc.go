@@ -9,25 +9,16 @@
 package events
 
 import (
-	"cmp"
 	"slices"
-	"strings"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/daemonplan/daemonplan/internal/kube"
 )
-
-func keyOf(object metav1.Object) types.NamespacedName {
-	return types.NamespacedName{Namespace: object.GetNamespace(), Name: object.GetName()}
-}
-
-func compareKeys(a, b types.NamespacedName) int {
-	return cmp.Or(strings.Compare(a.Namespace, b.Namespace), strings.Compare(a.Name, b.Name))
-}
 
 // sorted returns the keys of all lists, sorted and without duplicates.
 func sorted(lists ...[]types.NamespacedName) []types.NamespacedName {
 	keys := slices.Concat(lists...)
-	slices.SortFunc(keys, compareKeys)
+	slices.SortFunc(keys, kube.CompareKeys)
 	return slices.Compact(keys)
 }

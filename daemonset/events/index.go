@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/placement"
 )
 
@@ -49,7 +50,7 @@ func (x *DaemonSetIndex) Update(ds *appsv1.DaemonSet) {
 	if ds == nil {
 		return
 	}
-	key := keyOf(ds)
+	key := kube.KeyOf(ds)
 	position, found := x.search(key)
 	if !found {
 		x.daemonSets = slices.Insert(x.daemonSets, position, nil)
@@ -96,7 +97,7 @@ func (x *DaemonSetIndex) Delete(key types.NamespacedName) {
 // search returns the position of a DaemonSet, or the position at which to insert it.
 func (x *DaemonSetIndex) search(key types.NamespacedName) (position int, found bool) {
 	return slices.BinarySearchFunc(x.daemonSets, key, func(ds *indexedDaemonSet, key types.NamespacedName) int {
-		return compareKeys(ds.key, key)
+		return kube.CompareKeys(ds.key, key)
 	})
 }
 

@@ -7,6 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/placement"
 )
 
@@ -20,7 +21,7 @@ type PodsByNode struct {
 // Update updates the pods after an event.
 func (p *PodsByNode) Update(prev, cur *corev1.Pod) {
 	if node, ok := placement.TargetNode(prev); ok {
-		delete(p.nodes[node], keyOf(prev))
+		delete(p.nodes[node], kube.KeyOf(prev))
 		if len(p.nodes[node]) == 0 {
 			delete(p.nodes, node)
 		}
@@ -32,13 +33,13 @@ func (p *PodsByNode) Update(prev, cur *corev1.Pod) {
 		if p.nodes[node] == nil {
 			p.nodes[node] = map[types.NamespacedName]*corev1.Pod{}
 		}
-		p.nodes[node][keyOf(cur)] = cur
+		p.nodes[node][kube.KeyOf(cur)] = cur
 	}
 }
 
 // Get returns the pods on a node, by namespace and name. The caller owns the slice.
 func (p *PodsByNode) Get(node string) []*corev1.Pod {
 	return slices.SortedFunc(maps.Values(p.nodes[node]), func(a, b *corev1.Pod) int {
-		return compareKeys(keyOf(a), keyOf(b))
+		return kube.CompareKeys(kube.KeyOf(a), kube.KeyOf(b))
 	})
 }

@@ -108,7 +108,7 @@ func (s *Suspensions) NodeChanged(prev, cur *corev1.Node) []types.NamespacedName
 // nodeFreed returns the DaemonSets whose pods may fit on the node now.
 func (s *Suspensions) nodeFreed(node string) []types.NamespacedName {
 	var keys []types.NamespacedName
-	for _, key := range slices.SortedFunc(maps.Keys(s.daemonSets), compareKeys) {
+	for _, key := range slices.SortedFunc(maps.Keys(s.daemonSets), kube.CompareKeys) {
 		ds := s.daemonSets[key]
 		if ds.freed != nil {
 			ds.freed[node] = true

@@ -1,7 +1,14 @@
-// Package kube answers the questions about pods, nodes and their times that several packages ask. The answers are those of Kubernetes v1.37.2.
+// Package kube answers the questions about objects and their times that several packages ask. The answers are those of Kubernetes v1.37.2.
 package kube
 
-import corev1 "k8s.io/api/core/v1"
+import (
+	"cmp"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+)
 
 // CriticalPriority is the lowest priority of a critical pod.
 const CriticalPriority = 2_000_000_000
@@ -30,4 +37,30 @@ func ReadyCondition(node *corev1.Node) *corev1.NodeCondition {
 		}
 	}
 	return nil
+}
+
+// PodCondition returns a pointer to a condition in the pod. It returns nil if the pod has no such condition.
+func PodCondition(pod *corev1.Pod, kind corev1.PodConditionType) *corev1.PodCondition {
+	for i := range pod.Status.Conditions {
+		if c := &pod.Status.Conditions[i]; c.Type == kind {
+			return c
+		}
+	}
+	return nil
+}
+
+// IsReady reports whether the Ready condition of a pod is true.
+func IsReady(pod *corev1.Pod) bool {
+	ready := PodCondition(pod, corev1.PodReady)
+	return ready != nil && ready.Status == corev1.ConditionTrue
+}
+
+// KeyOf returns the namespace and the name of an object.
+func KeyOf(object metav1.Object) types.NamespacedName {
+	return types.NamespacedName{Namespace: object.GetNamespace(), Name: object.GetName()}
+}
+
+// CompareKeys orders by namespace, and then by name.
+func CompareKeys(a, b types.NamespacedName) int {
+	return cmp.Or(strings.Compare(a.Namespace, b.Namespace), strings.Compare(a.Name, b.Name))
 }

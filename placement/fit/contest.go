@@ -33,10 +33,5 @@ func isPending(pod *corev1.Pod) bool {
 
 // isReady reports whether a pod is ready, and neither terminating nor finished.
 func isReady(pod *corev1.Pod) bool {
-	if pod == nil || pod.DeletionTimestamp != nil || kube.Finished(pod) {
-		return false
-	}
-	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
-		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
-	})
+	return pod != nil && pod.DeletionTimestamp == nil && !kube.Finished(pod) && kube.IsReady(pod)
 }

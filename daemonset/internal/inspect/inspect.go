@@ -2,12 +2,14 @@
 package inspect
 
 import (
+	"cmp"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
+	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
 // Index contains the objects of a snapshot and the changes of its plan.
@@ -58,12 +60,7 @@ func IsOutdated(pod daemonset.PodReport) bool {
 
 // Condition returns a condition of a pod. If the pod does not have it, the result is empty.
 func Condition(pod *corev1.Pod, kind corev1.PodConditionType) corev1.PodCondition {
-	for i := range pod.Status.Conditions {
-		if c := pod.Status.Conditions[i]; c.Type == kind {
-			return c
-		}
-	}
-	return corev1.PodCondition{}
+	return *cmp.Or(kube.PodCondition(pod, kind), &corev1.PodCondition{})
 }
 
 // WaitingContainer returns the first container that waits for a reason that matches, as text. Init containers are
