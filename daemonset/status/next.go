@@ -132,6 +132,8 @@ func reasonAdvice(reason string, show commands) string {
 		return "Check the command, the user and the mounts of the container."
 	case "Unhealthy":
 		return "Check the probe and its time limits, and read the log: " + show.log
+	case "RestartingAllContainers":
+		return "A container has ended, and its restart rule restarts all containers. Read why it ended: " + show.previous
 	case "ContainersNotInitialized":
 		return "Read what the init container waits for: " + show.log
 	case "FailedMount", "FailedAttachVolume", "FailedMapVolume":

@@ -1,6 +1,7 @@
 package status_test
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -43,6 +44,7 @@ func TestStatusAgreesWithRollout(t *testing.T) {
 		require.NoError(t, err)
 		require.Len(t, r.Problems, 1, tt)
 		assert.Equal(t, tt.want, r.Problems[0].Cause, tt)
+		assert.Equal(t, tt.reason == restart, strings.Contains(r.Problems[0].Next, "restart rule"), tt)
 		assert.NotContains(t, r.Problems[0].Text+r.Problems[0].Evidence, "0001", tt)
 		assert.Equal(t, tt.broken, rollout.BrokenAt(s.Objects.Pods[0], time.Hour).IsZero(), tt)
 	}
