@@ -49,7 +49,7 @@ func (d *decoder) decode(n *yaml.Node, to reflect.Value, path string) error {
 
 func (d *decoder) mismatch(n *yaml.Node, to reflect.Value, path string) error {
 	if isOutOfRange(n, to.Type()) {
-		return d.errorAt(n.Line, path, "%.40q is out of range; write a number from 0 to %d", n.Value, math.MaxInt32)
+		return d.errorAt(n.Line, path, "%.40q is out of range; the largest number is %d", n.Value, math.MaxInt32)
 	}
 	given := map[yaml.Kind]string{yaml.SequenceNode: "a list", yaml.MappingNode: "a mapping"}[n.Kind]
 	return d.errorAt(n.Line, path, "must be %s, not %s", formOf(to.Type()), cmp.Or(given, fmt.Sprintf("%.40q", n.Value)))

@@ -71,7 +71,7 @@ var mistakes = []struct{ give, want string }{
 	{"// stop\npaused: true", "^line 2: .*comments with #"},
 	{"bake_time: 1h", "write bakeTime$"},
 	{"partition: 010", "^line 1: partition: must be a whole number"},
-	{"partition: 4294967297", `^line 1: partition: "4294967297" is out of range; write a number from 0 to 2147483647$`},
+	{"partition: 4294967297", `^line 1: partition: "4294967297" is out of range; the largest number is 2147483647$`},
 	{"steps: [-3000000000]", "^line 1: steps.0.: .* is out of range"},
 	{"maxFailed: {pods: 2147483648}", "^line 1: maxFailed.pods: .* is out of range"},
 	{"bakeTime: 3000000000", "^line 1: bakeTime: must be a duration"},
