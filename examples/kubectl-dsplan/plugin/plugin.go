@@ -28,6 +28,12 @@ func Main() int {
 func Run(ctx context.Context, args []string, streams genericiooptions.IOStreams) int {
 	a := &app{IOStreams: streams, config: genericclioptions.NewConfigFlags(true)}
 	root := a.rootCommand()
+	cmd, _, _ := root.Find(args)
+	for _, arg := range args { // -steer is a flag of dsplan, but here it would mean the server "teer"
+		if name, _, _ := strings.Cut(arg, "="); strings.HasPrefix(name, "-s") && cmd.Flag(name[1:]) != nil {
+			return a.finish(cmd, usagef("write -%s, with two dashes", name))
+		}
+	}
 	root.SetArgs(append([]string{}, args...)) // with nil, cobra reads os.Args
 	return a.finish(root.ExecuteContextC(ctx))
 }
