@@ -3,7 +3,7 @@ module github.com/daemonplan/daemonplan/examples/goldentest
 go 1.26.0
 
 require (
-	github.com/daemonplan/daemonplan v0.0.0-20261226152945-d6111d17a9e0
+	github.com/daemonplan/daemonplan v0.0.0-20261226172242-9b6cdce56120
 	k8s.io/api v0.37.2
 )
 
