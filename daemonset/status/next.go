@@ -124,7 +124,7 @@ func causeAdvice(cause Cause, show commands) string {
 	}[cause]
 }
 
-func reasonAdvice(reason string, show commands) string {
+func reasonAdvice(reason string, show commands) string { //nolint:cyclop // one table
 	switch reason {
 	case "OOMKilled":
 		return "Raise the memory limit of the container, or reduce its use of memory."
