@@ -88,7 +88,7 @@ func (a *attempt) advanceRecord() {
 	}
 }
 
-// storeRecord adds to the advanced record what the plan does, and plans its write.
+// storeRecord adds to the advanced record what the plan does, and plans its write. That includes a rollback.
 func (a *attempt) storeRecord(plan *Plan) {
 	r := a.state.Record
 	if len(a.early) > 0 {
@@ -100,9 +100,11 @@ func (a *attempt) storeRecord(plan *Plan) {
 	if r.PullWaits = nil; a.hasPullsLeft() && !r.SkipPulls {
 		r.PullWaits, r.LastAwaited = a.nextPullWaits(plan, r.LastAwaited)
 	}
-	if a.state.Rules.KeepSpec && a.rollsBack() { // the pods return only after the rejection is stored
+	if a.givesUp = a.rollsBack(); a.givesUp && a.state.Rules.KeepSpec { // the pods return only after the rejection is stored
 		reject(&r, a.revision.Hash)
 		r.Undone, r.UndoneOn = a.revision.Hash, failedNodes(&r)
+	} else if a.givesUp {
+		a.planRollback(plan)
 	}
 	a.next = r
 	a.planRecord(plan, &a.next)
