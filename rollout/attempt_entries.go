@@ -99,8 +99,8 @@ func (s *weighed) suspectEntry() entry {
 	return joinsIf(s.works() && s.oldBroken)
 }
 
-// outageEntry adds the time at which an untouched node became unreachable. The other untouched nodes may join, so that
-// noteOutage knows the share.
+// outageEntry adds the time at which an untouched node became unreachable. It returns mayJoin for the other untouched
+// nodes, because noteOutage compares the two numbers.
 func (s *weighed) outageEntry() entry {
 	switch {
 	case !s.tolerates() || s.Object == nil || !s.isUntouched():

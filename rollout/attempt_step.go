@@ -74,7 +74,7 @@ func (s *weighed) limitInTurn(u *NodeUpdate) {
 		u.Limit = limitLast
 	case s.repeatsPull():
 		u.Limit = limitPull
-	case u.Limit != LimitPolicy: // the pod is available, so the limit of Kubernetes applies
+	case u.Limit != LimitPolicy: // the pod is available or missing, so the step keeps its limit
 	case s.oldBroken || s.isExempt() || !s.attempt.Rules.LimitDamage: // only a broken pod has nothing to lose
 	case s.outage != nil: // the node would not count as reached, so no budget could limit such deletes
 		u.wait(NodeDown)

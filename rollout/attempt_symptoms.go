@@ -117,8 +117,8 @@ func (s *observed) hangs() bool {
 	return s.updated == nil && s.outdated == nil && slices.ContainsFunc(s.Pods, func(p Pod) bool { return s.terminatesTooLong(&p) })
 }
 
-// isPartOfUpdate reports whether an update has deleted the pod. It is false for a terminating pod of the stable revision that was evicted. An undo must still replace the pod that
-// the undone attempt has deleted.
+// isPartOfUpdate reports whether an update has deleted the pod. It is false for an evicted pod of the stable revision.
+// An undo must still replace the pod that the undone attempt has deleted.
 func (s *observed) isPartOfUpdate(p Pod) bool {
 	return !p.Updated || s.onTrial || p.deletedAt().Before(s.attempt.Record.Started)
 }

@@ -102,7 +102,7 @@ func (c *counts) members() int       { return sum(c.standing[:], standing.isMemb
 func (c *counts) delayingStage() int { return sum(c.standing[:], standing.delaysStage) }
 func (c *counts) spares() int        { return sum(c.candidacy[:], candidacy.isSpare) }
 
-// manyExcused reports whether the update does not work on so many excused nodes that the daemon is the cause, and not the nodes.
+// manyExcused reports whether so many nodes are sick or tolerated that the daemon is the cause, and not the nodes.
 func (c *counts) manyExcused() bool {
 	return c.details[failsExcused] > min(max(2, c.details[isCounted]/10), c.updated())
 }
