@@ -75,20 +75,14 @@ func (h *history) relabels(pods iter.Seq[*pod], templateGeneration string) []Rel
 
 // cleanup returns the deletes of old revisions beyond the history limit. A revision stays while a pod
 // has its hash, or while it is stable. As in Kubernetes v1.37.2, pods without a node do not count, and equal revisions count as old.
-func (h *history) cleanup(limit int, pods iter.Seq[*pod], stable []string) []RevisionChange {
+func (h *history) cleanup(limit int, isUsed func(hash string) bool, stable []string) []RevisionChange {
 	excess := len(h.old) + len(h.equal) - limit
 	if excess <= 0 {
 		return nil
 	}
-	used := map[string]bool{}
-	for p := range pods {
-		if hasNode(p.obj) {
-			used[hashOf(p.obj.Labels)] = true
-		}
-	}
 	var changes []RevisionChange
 	for _, r := range slices.SortedFunc(slices.Values(slices.Concat(h.old, h.equal)), compareRevisions) {
-		if excess > 0 && !used[r.hash] && !slices.Contains(stable, r.hash) {
+		if excess > 0 && !isUsed(r.hash) && !slices.Contains(stable, r.hash) {
 			changes = append(changes, deleteRevision(r, HistoryLimit))
 			excess--
 		}

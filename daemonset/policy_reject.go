@@ -82,7 +82,7 @@ func (h *history) returnTo(revisions []*revision) {
 	old := slices.DeleteFunc(slices.Concat(h.old, h.withTemplate()), func(r *revision) bool { return slices.Contains(revisions, r) })
 	slices.SortFunc(old, compareRevisions)
 	last := len(revisions) - 1
-	*h = history{kept: revisions[last], equal: revisions[:last], old: old, claims: h.claims, warnings: h.warnings}
+	*h = history{kept: revisions[last], equal: revisions[:last], old: old, newName: h.newName, claims: h.claims, warnings: h.warnings}
 	h.makeKeptCurrent()
 }
 

@@ -32,6 +32,35 @@ func prefetch(pods []*corev1.Pod) {
 	runtime.KeepAlive(sum) // otherwise the compiler removes the reads
 }
 
+// prefetchStatus does the same for the evaluation of nodes, which reads the conditions. Only a policy reads the node, and the containers.
+func prefetchStatus(nodes []*node, forPolicy bool) { //nolint:revive // the loops are the same
+	sum := 0
+	for _, n := range nodes {
+		for i := range n.pods {
+			pod := n.pods[i].obj
+			sum += len(pod.Name) + len(pod.Annotations) + len(pod.Status.Conditions) + len(pod.Status.ContainerStatuses)
+		}
+		if forPolicy && n.obj != nil {
+			sum += len(n.obj.Status.Conditions) + n.obj.CreationTimestamp.Nanosecond()
+		}
+	}
+	for _, n := range nodes {
+		for i := range n.pods {
+			status := &n.pods[i].obj.Status
+			for j := range status.Conditions {
+				sum += len(status.Conditions[j].Type)
+			}
+			for j := 0; forPolicy && j < len(status.ContainerStatuses); j++ {
+				sum += int(status.ContainerStatuses[j].RestartCount) + toInt(status.ContainerStatuses[j].State.Waiting != nil)
+			}
+		}
+		for j := 0; forPolicy && n.obj != nil && j < len(n.obj.Status.Conditions); j++ {
+			sum += len(n.obj.Status.Conditions[j].Type)
+		}
+	}
+	runtime.KeepAlive(sum)
+}
+
 func firstByte(s string) int {
 	if s == "" {
 		return 0

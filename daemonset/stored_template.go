@@ -61,7 +61,7 @@ func (c *cluster) planUnknownFields(plan *Plan) {
 
 // blockedByUnknownFields reports whether the sync has work to do for which the Go value of the template is not enough.
 func (c *cluster) blockedByUnknownFields() bool {
-	hasWork := c.history.kept == nil || c.totals.changes > 0 || c.outdated > 0 && !c.ds.onDelete
+	hasWork := c.history.kept == nil || c.manages() || c.outdated > 0 && !c.ds.onDelete
 	return hasWork && len(c.history.unknownFields) > 0 && !c.options.Steer
 }
 

@@ -42,12 +42,9 @@ func (c *cluster) planPodWarnings(plan *Plan) {
 		}
 	}
 	slices.SortFunc(plan.Warnings[first:], func(a, b Warning) int { return strings.Compare(a.Ref.Name, b.Ref.Name) })
-	if c.totals.podsOnMissing == 0 {
-		return
-	}
-	for _, n := range c.sortedNodes() {
+	for _, n := range c.lists.podOnMissing {
 		for i := range n.pods {
-			if p := &n.pods[i]; n.obj == nil && p.bound {
+			if p := &n.pods[i]; p.bound {
 				plan.Warnings = append(plan.Warnings, Warning{
 					Kind: PodKind, Ref: refTo(&p.obj.ObjectMeta), Reason: PodOnMissingNode, Detail: n.name,
 				})

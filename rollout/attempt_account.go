@@ -102,6 +102,9 @@ func (t *Totals) Account(in *Input) Account {
 }
 
 func (t *Totals) removedFailures(a *Attempt) []NodeGroup {
+	if len(a.Record.Failures) == 0 {
+		return nil
+	}
 	var removed []string
 	for _, name := range slices.Sorted(maps.Keys(a.Record.Failures)) {
 		if _, exists := t.needHelp.reasons[name]; !exists && len(removed) < maxFailures {

@@ -92,7 +92,7 @@ func (s *observed) isBroken(p *Pod) bool {
 		return s.hasCome(kube.Later(s.startsBy(p), s.nodeGraceEnd(p)))
 	case p.Health == NotReady:
 		return s.hasCome(BrokenAt(p.Object, s.deadline()))
-	case !s.hasStableHash(p): // a kubelet can report a ready pod while that pod keeps the node down
+	case s.outage != nil && !s.hasStableHash(p): // a kubelet can report a ready pod while that pod keeps the node down
 		return s.isLost()
 	}
 	return false
@@ -101,8 +101,11 @@ func (s *observed) isBroken(p *Pod) bool {
 // crashes reports whether the updated pod is only ready between two crashes. A boot of the node explains its restarts.
 func (s *observed) crashes() bool {
 	p := s.updated
-	return s.attempt.Rules.MaxFailed != nil && p != nil && !ReadyChanged(p.Object).Before(s.nodeGraceEnd(p)) &&
-		!s.hasCome(recoveredAt(p.Object, s.deadline()))
+	if s.attempt.Rules.MaxFailed == nil || p == nil {
+		return false
+	}
+	recovered := recoveredAt(p.Object, s.deadline())
+	return !recovered.IsZero() && !ReadyChanged(p.Object).Before(s.nodeGraceEnd(p)) && !s.hasCome(recovered)
 }
 
 // startsBy returns from when an updated pod that is not ready is broken, if nothing has happened to its node.

@@ -93,21 +93,26 @@ func ParseRecord(data []byte) (Record, error) {
 }
 
 func decodeRecord(data []byte) (Record, error) {
-	var header struct{ Version int }
-	if err := json.Unmarshal(data, &header); err != nil {
-		return Record{}, err
+	var r Record
+	err := json.Unmarshal(data, &r)
+	header := struct{ Version int }{r.Version}
+	if err != nil { // the fields of another version can have other types
+		if err := json.Unmarshal(data, &header); err != nil {
+			return Record{}, err
+		}
 	}
 	if header.Version != RecordVersion {
 		return Record{}, fmt.Errorf("it has version %d, and this program knows version %d", header.Version, RecordVersion)
 	}
-	var r Record
-	if err := json.Unmarshal(data, &r); err != nil {
+	if err != nil {
 		return Record{}, err
 	}
 	if r.Attempt < 1 || r.Passed < 0 {
 		return Record{}, errors.New("attempt must be at least 1, and passed at least 0")
 	}
-	if _, err := json.Marshal(r); err != nil { // Go reads some time zones that it cannot write
+	short := r
+	short.Chosen, short.Pools, short.Sick = nil, nil, nil // these lists can be long, and contain no time
+	if _, err := json.Marshal(short); err != nil { // Go reads some time zones that it cannot write
 		return Record{}, err
 	}
 	for _, set := range [...]*[]Digest{&r.Chosen, &r.Failed, &r.Early, &r.PodRemoved, &r.Baked, &r.Sick, &r.Suspects, &r.Tolerated} {
@@ -126,9 +131,9 @@ func (r *Record) Equal(o *Record) bool { //nolint:cyclop // one list of fields, 
 		slices.Equal(r.Rejected, o.Rejected) && r.Orders == o.Orders && r.Retried == o.Retried &&
 		r.Undone == o.Undone && slices.Equal(r.UndoneOn, o.UndoneOn) &&
 		r.Stages == o.Stages && r.Passed == o.Passed && r.Opened.Equal(o.Opened) &&
-		slices.Equal(r.Chosen, o.Chosen) && slices.Equal(r.Failed, o.Failed) && slices.Equal(r.Early, o.Early) && slices.Equal(r.PodRemoved, o.PodRemoved) &&
-		maps.EqualFunc(r.Pools, o.Pools, slices.Equal) && slices.Equal(r.Baked, o.Baked) && maps.Equal(r.Failures, o.Failures) &&
-		slices.Equal(r.Sick, o.Sick) && slices.Equal(r.Suspects, o.Suspects) && slices.Equal(r.Tolerated, o.Tolerated) &&
+		sameSet(r.Chosen, o.Chosen) && sameSet(r.Failed, o.Failed) && sameSet(r.Early, o.Early) && sameSet(r.PodRemoved, o.PodRemoved) &&
+		maps.EqualFunc(r.Pools, o.Pools, sameSet) && sameSet(r.Baked, o.Baked) && maps.Equal(r.Failures, o.Failures) &&
+		sameSet(r.Sick, o.Sick) && sameSet(r.Suspects, o.Suspects) && sameSet(r.Tolerated, o.Tolerated) &&
 		slices.EqualFunc(r.Outages, o.Outages, time.Time.Equal) && maps.EqualFunc(r.Unsteady, o.Unsteady, time.Time.Equal) &&
 		maps.EqualFunc(r.Awaited, o.Awaited, time.Time.Equal) && r.LastAwaited.Equal(o.LastAwaited) &&
 		maps.EqualFunc(r.PullWaits, o.PullWaits, sameWait) && r.SkipPulls == o.SkipPulls && r.Promoted == o.Promoted &&
@@ -148,12 +153,12 @@ func DigestOf(text string) Digest {
 
 // MarshalText returns the digest in base64.
 func (d Digest) MarshalText() ([]byte, error) {
-	return base64.RawURLEncoding.AppendEncode(nil, binary.BigEndian.AppendUint64(nil, uint64(d))[2:]), nil
+	return base64.RawURLEncoding.AppendEncode(nil, binary.BigEndian.AppendUint64(make([]byte, 0, 8), uint64(d))[2:]), nil
 }
 
 // UnmarshalText reverses MarshalText.
 func (d *Digest) UnmarshalText(text []byte) error {
-	data, err := base64.RawURLEncoding.AppendDecode([]byte{0, 0}, text)
+	data, err := base64.RawURLEncoding.AppendDecode(make([]byte, 2, 8), text)
 	if err != nil || len(data) != 8 {
 		return errors.New("a digest must have eight characters of base64")
 	}
@@ -169,4 +174,9 @@ func sortedSet(list []Digest) []Digest {
 func inSet(set []Digest, d Digest) bool {
 	_, found := slices.BinarySearch(set, d)
 	return found
+}
+
+// sameSet does not read two sets that share their memory, as those of a record and its copy do.
+func sameSet(a, b []Digest) bool {
+	return len(a) == len(b) && (len(a) == 0 || &a[0] == &b[0] || slices.Equal(a, b))
 }

@@ -28,29 +28,37 @@ func (s *observed) showsSickness() bool {
 	case s.updated != nil:
 		return !s.onTrial && UpdatedAt(s.updated.Object).Before(r.Started) && s.failsOnReadyNode(s.updated)
 	case s.outdated != nil:
-		return (s.hasStableHash(s.outdated) || r.Previous != "" && s.outdated.hash() == r.Previous) && (s.failsOnReadyNode(s.outdated) || s.oldPodFlaps())
+		return s.oldPodShowsSickness()
 	}
 	return slices.ContainsFunc(s.Pods, func(p Pod) bool { return p.deletedAt().Before(r.Started) && s.terminatesTooLong(&p) })
 }
 
+func (s *observed) oldPodShowsSickness() bool {
+	p, previous := s.outdated, s.attempt.Record.Previous
+	if restarts, _ := containerProblems(p.Object); p.Health != NotReady && restarts < 2 { // most pods, whatever their revision
+		return false
+	}
+	return (s.hasStableHash(p) || previous != "" && p.hash() == previous) && (s.failsOnReadyNode(p) || s.oldPodFlaps())
+}
+
 // failsOnReadyNode reports whether a pod is broken or crashes. After a boot or an outage, only errors of its containers count.
 func (s *observed) failsOnReadyNode(p *Pod) bool {
-	_, cannotStart := containerProblems(p.Object)
-	switch {
-	case p.Health == NotReady && (cannotStart || p.Object.Status.Phase == corev1.PodFailed && !endedByShutdown(p.Object)):
-		return true
-	case p.Health == NotReady:
-		return s.hasCome(kube.Later(BrokenAt(p.Object, s.deadline()), s.readyChanged().Add(s.deadline())))
+	if p.Health != NotReady {
+		return s.hasJustCrashed(p)
 	}
-	return s.hasJustCrashed(p)
+	_, cannotStart := containerProblems(p.Object)
+	return cannotStart || p.Object.Status.Phase == corev1.PodFailed && !endedByShutdown(p.Object) ||
+		s.hasCome(kube.Later(BrokenAt(p.Object, s.deadline()), s.readyChanged().Add(s.deadline())))
 }
 
 // hasJustCrashed reports whether a pod has restarted twice, and has not been ready for a deadline since. A boot of the node
 // explains both.
 func (s *observed) hasJustCrashed(p *Pod) bool {
-	restarts, _ := containerProblems(p.Object)
+	if restarts, _ := containerProblems(p.Object); restarts < 2 {
+		return false
+	}
 	since := ReadyChanged(p.Object)
-	return restarts > 1 && !s.hasCome(since.Add(s.deadline())) && (s.wasSick() || !since.Before(s.readyChanged().Add(s.deadline())))
+	return !s.hasCome(since.Add(s.deadline())) && (s.wasSick() || !since.Before(s.readyChanged().Add(s.deadline())))
 }
 
 // isHealed reports whether the daemon works on a sick node. An updated pod proves that only once its revision is stable, because

@@ -23,6 +23,9 @@ type Policy struct {
 	Update func(p Progress, now time.Time) Pace
 	// Rules contains the stages and everything else that needs the record. The functions apply in addition.
 	Rules Rules
+	// IgnoresRecord promises that Node reads Attempt.Record only through the methods of Attempt. A caller can then keep the terms
+	// while the record lists other nodes, which makes large updates much faster. All ready-made policies set it.
+	IgnoresRecord bool
 }
 
 // IsZero reports whether both functions are nil, and the rules are zero.
@@ -92,12 +95,13 @@ type Progress struct {
 //
 // Two different gates make the result invalid. Two different approvals, failure limits or values of Tolerate give a [Rules.Warning].
 func All(policies ...Policy) Policy {
-	var rules Rules
+	rules, ignoresRecord := Rules{}, true
 	for i := range policies {
-		rules = rules.and(&policies[i].Rules)
+		p := &policies[i]
+		rules, ignoresRecord = rules.and(&p.Rules), ignoresRecord && (p.Node == nil || p.IgnoresRecord)
 	}
 	return Policy{
-		Rules: rules,
+		Rules: rules, IgnoresRecord: ignoresRecord,
 		Node: func(node *corev1.Node, pods []Pod, now time.Time) Terms {
 			var all Terms
 			for i := range policies {

@@ -85,18 +85,10 @@ func Audit(s daemonset.Snapshot, plan daemonset.Plan, o daemonset.Options) []Vio
 type audit struct {
 	*attempt // nil without a rollout policy and without steering
 
-	nodes  []view
-	budget rollout.Budget // for the nodes that are eligible now, or for one node if there is none
-	idle   bool           // the plan changes no pod, and gives no reason for that
-
-	// These fields count eligible and reached nodes before the plan.
-	progress  rollout.Progress
-	started   int            // nodes on which the update has started
-	lacking   int            // nodes that use maxUnavailable
-	surging   int            // nodes that use maxSurge
-	disrupted int            // reached nodes without an available updated pod
-	used      map[string]int // unavailable or surging nodes by Terms.Group; all nodes are in the group ""
-	sizes     map[string]int // nodes that are not exempt, by Terms.Group
+	count   *tally         // of all nodes before the plan
+	budget  rollout.Budget // for the nodes that are eligible now, or for one node if there is none
+	idle    bool           // the plan changes no pod, and gives no reason for that
+	changes []nodeChange   // by node
 
 	// These fields contain nodes that the plan changes.
 	unavailable []string // nodes that lose their only available pod
@@ -106,11 +98,13 @@ type audit struct {
 	starting    []*view  // nodes that start to update
 	filled      []*view  // nodes without a pod that get an updated one under keepStable
 
-	excess int // nodes that lose their only available pod, but had two pods
+	excess  int // nodes that lose their only available pod, but had two pods
+	settled int // nodes that no longer use maxSurge
 }
 
 // nodeChange contains the changes of a plan on one node.
 type nodeChange struct {
+	node    *node
 	creates int
 	stable  bool   // a new pod has the stable template
 	deletes []*pod // including patched pods
@@ -120,27 +114,19 @@ type nodeChange struct {
 // audit checks the next plan against the rules.
 func (s *simulation) audit(plan daemonset.Plan) []Violation {
 	s.followAttempt(plan)
-	a := audit{attempt: s.attempt, nodes: s.views(), used: map[string]int{}, sizes: map[string]int{}}
+	a := audit{attempt: s.attempt, count: &s.census.all}
 	a.idle = len(plan.Creates)+len(plan.Deletes)+methodWrites(plan) == 0 && plan.Reason == "" && plan.Rollout != nil &&
 		plan.Rollout.Phase != rollout.Phase(daemonset.UnreadableRecord) && plan.Rollout.Phase != rollout.Phase(daemonset.InvalidPolicy)
-	eligible := 0
-	for _, n := range s.nodes {
-		eligible += toInt(n.eligible)
+	s.addChanges(&a, &plan)
+	s.takeCensus()
+	a.budget, _ = rollout.BudgetFor(s.strategy, max(a.count[isEligible], 1)) // valid, because a plan exists
+	for _, change := range a.changes {
+		v := &change.node.view
+		a.addDeletes(v, s.countPods(v.node, change.deletes))
+		a.addCreates(v, change)
+		a.addStart(v, change)
 	}
-	a.budget, _ = rollout.BudgetFor(s.strategy, max(eligible, 1)) // valid, because a plan exists
-	changes := s.changesOf(plan, &a)
-	for i := range a.nodes {
-		v := &a.nodes[i]
-		if v.wanted || v.reached {
-			a.addNode(v)
-		}
-		if change, ok := changes[v.node]; ok {
-			a.addDeletes(v, s.countPods(v.node, change.deletes))
-			a.addCreates(v, change)
-			a.addStart(v, change)
-		}
-	}
-	return slices.Concat(s.checkPolicy(&a), s.checkMethod(&a, changes), s.checkStrategy(&a))
+	return slices.Concat(s.checkPolicy(&a), s.checkMethod(&a), s.checkStrategy(&a))
 }
 
 // followAttempt keeps simulation.attempt current.
@@ -150,78 +136,61 @@ func (s *simulation) followAttempt(plan daemonset.Plan) {
 	}
 	if s.attempt == nil || s.attempt.Hashes[0] != plan.Revision.Hash {
 		s.attempt = s.loadAttempt(s.planner.Snapshot().Objects.Revisions, plan)
+		s.census.mark(s.nodes...)
 	}
-	s.attempt.follow(plan)
+	before := *s.attempt
+	if s.attempt.follow(plan); len(plan.Revisions) > 0 || !before.recorded {
+		s.markAffected(&before)
+	}
 }
 
-// changesOf groups the changes of a plan by node. It adds pods on missing nodes to the audit.
-func (s *simulation) changesOf(plan daemonset.Plan, a *audit) map[*node]nodeChange {
-	changes := map[*node]nodeChange{}
+// addChanges groups the changes of a plan by node, and notes pods on missing nodes. The changed nodes always get a new view.
+func (s *simulation) addChanges(a *audit, plan *daemonset.Plan) {
+	changeOf := func(n *node) *nodeChange {
+		i, found := slices.BinarySearchFunc(a.changes, n, func(c nodeChange, n *node) int { return compareNodes(c.node, n) })
+		if !found {
+			a.changes = slices.Insert(a.changes, i, nodeChange{node: n})
+			s.census.mark(n)
+		}
+		return &a.changes[i]
+	}
 	for _, c := range plan.Creates {
 		n := s.node(c.Node)
 		if n == nil {
 			a.ineligible = append(a.ineligible, c.Node)
 			continue
 		}
-		change := changes[n]
+		change := changeOf(n)
 		change.creates++
 		change.stable = a.keepsStable() && c.Template != nil && hashOf(c.Template.Labels) != plan.Revision.Hash
-		changes[n] = change
 	}
-	stop := func(ref daemonset.Ref) {
-		if p := s.pods[ref.Name]; p != nil && p.node != nil {
-			change := changes[p.node]
-			change.deletes = append(change.deletes, p)
-			changes[p.node] = change
+	for _, p := range s.stoppedPods(plan) {
+		change := changeOf(p.node)
+		change.deletes = append(change.deletes, p)
+	}
+	for _, r := range plan.Requests {
+		if n := s.node(r.Node); n != nil && r.Token != "" {
+			changeOf(n).request = true
 		}
 	}
-	for _, d := range plan.Deletes {
-		stop(d.Pod)
-	}
-	for _, u := range plan.Updates {
-		stop(u.Pod)
-	}
-	s.addRequests(changes, plan.Requests)
-	return changes
 }
 
-func (a *audit) keepsStable() bool  { return a.attempt != nil && a.stable != nil }
-func (a *audit) limitsDamage() bool { return a.attempt != nil && a.Rules.LimitDamage }
+// stoppedPods returns the pods on nodes that a plan deletes or patches.
+func (s *simulation) stoppedPods(plan *daemonset.Plan) (pods []*pod) {
+	for _, d := range plan.Deletes {
+		pods = append(pods, s.pods[d.Pod.Name])
+	}
+	for _, u := range plan.Updates {
+		pods = append(pods, s.pods[u.Pod.Name])
+	}
+	return slices.DeleteFunc(pods, func(p *pod) bool { return p == nil || p.node == nil })
+}
+
+func (a *attempt) keepsStable() bool { return a != nil && a.stable != nil }
 
 // needsBudget reports whether the node can lose its available pod only within the budget.
 func (a *audit) needsBudget(v *view) bool {
 	return v.wanted && !v.terms.Exempt && (a.attempt == nil || !a.repairs(v))
-}
-
-// addNode counts an eligible or reached node before the plan.
-func (a *audit) addNode(v *view) {
-	isOutdated := !v.hasUpdated() && !v.requested && (v.count.total() > 0 || a.keepsStable())
-	a.progress.Desired++
-	a.progress.Outdated += toInt(isOutdated)
-	if !v.counts() {
-		return
-	}
-	a.progress.Complete += toInt(v.done() && !v.terms.Pending)
-	a.progress.Pending += toInt(v.done() && v.terms.Pending)
-	a.progress.Unavailable += toInt(!v.available() && !v.spared)
-	a.progress.Failed += toInt(v.terms.Failed)
-	a.progress.Canaries += toInt(v.terms.Rank < 0)
-	a.started += toInt(!isOutdated)
-	a.addUse(v)
-}
-
-// addUse counts the budgets that a node uses.
-func (a *audit) addUse(v *view) {
-	isDamaged := a.limitsDamage() && v.reached && !v.available()
-	a.lacking += toInt(isDamaged || v.lacksPod())
-	a.surging += toInt(isDamaged || v.wanted && v.count.surging())
-	a.sizes[v.terms.Group]++
-	a.disrupted += toInt(v.reached && !v.done())
-	if !v.available() && !v.spared || v.count.surging() {
-		for _, group := range groups(v.terms) {
-			a.used[group]++
-		}
-	}
 }
 
 // addDeletes adds the effect of deleted pods. The argument after counts the pods that stay.
@@ -237,7 +206,7 @@ func (a *audit) addDeletes(v *view, after podCount) {
 	case v.eligible || a.budget.MaxSurge == 0: // a node that the new template excludes cannot surge
 		a.unavailable = append(a.unavailable, v.obj.Name)
 	}
-	a.surging -= toInt(v.count.surging() && !after.surging())
+	a.settled += toInt(v.count.surging() && !after.surging())
 }
 
 // addCreates adds the effect of new pods.
@@ -274,7 +243,7 @@ func (a *audit) addStart(v *view, change nodeChange) {
 // checkStrategy checks the rules of the update strategy.
 func (s *simulation) checkStrategy(a *audit) []Violation {
 	budget := a.budget
-	limit, unavailable := budget.MaxUnavailable, a.lacking+a.excess+len(a.unavailable)
+	limit, unavailable := budget.MaxUnavailable, a.count[usesMaxUnavailable]+a.excess+len(a.unavailable)
 	switch {
 	case budget.MaxSurge == 0:
 	case s.options.Plan.Surge == daemonset.SurgeOrReplace:
@@ -284,7 +253,7 @@ func (s *simulation) checkStrategy(a *audit) []Violation {
 	}
 	return slices.Concat(
 		s.violation(MaxUnavailable, limit, unavailable, a.unavailable),
-		s.violation(MaxSurge, budget.MaxSurge, a.surging+len(a.surge), a.surge),
+		s.violation(MaxSurge, budget.MaxSurge, a.count[usesMaxSurge]-a.settled+len(a.surge), a.surge),
 		s.violation(OnePod, 0, len(a.occupied), a.occupied),
 		s.violation(RightNode, 0, len(a.ineligible), a.ineligible),
 	)

@@ -1,6 +1,7 @@
 package simulate
 
 import (
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -53,7 +54,7 @@ func (a *attempt) tolerates() bool { return a.Rules.Tolerate != nil }
 
 // hasPassed reports whether the duration has passed since the time.
 func (s *simulation) hasPassed(since time.Time, d time.Duration) bool {
-	return !since.Add(d).After(s.clock())
+	return s.hasCome(since.Add(d))
 }
 
 // staysSick reports whether a pod shows that the update has not helped a sick node.
@@ -66,8 +67,8 @@ func (s *simulation) staysSick(p rollout.Pod) bool {
 	case p.Health == rollout.NotReady:
 		return s.isBroken(p, nil) && !s.isRetried(p.Object, startGrace)
 	}
-	restarts := restartsOf(p.Object)
-	return restarts > 1 && s.clock().Sub(rollout.ReadyChanged(p.Object))/time.Duration(restarts) < s.deadline()
+	restarts := time.Duration(restartsOf(p.Object))
+	return restarts > 1 && !s.hasPassed(rollout.ReadyChanged(p.Object), restarts*min(s.deadline(), math.MaxInt64/restarts))
 }
 
 // startGrace is how long the kubelet can retry the start of a container. A judge does not import it from the engine.
@@ -136,18 +137,18 @@ func (a *attempt) sharesOutage(outage *corev1.NodeCondition) bool {
 
 // checkTolerance checks that the record tolerates no more nodes than the policy allows. A removed node stays tolerated.
 func (s *simulation) checkTolerance(a *audit) []Violation {
+	if !a.recorded || slices.Equal(a.Record.Tolerated, a.tolerated) {
+		return nil
+	}
 	var added []string
-	existing := 0
-	for i := range a.nodes {
-		name := a.nodes[i].obj.Name
-		existing += toInt(!a.nodes[i].removed())
-		if a.recorded && listed(a.Record.Tolerated, name) && !listed(a.tolerated, name) {
+	for v := range s.views() {
+		if name := v.obj.Name; listed(a.Record.Tolerated, name) && !listed(a.tolerated, name) {
 			added = append(added, name)
 		}
 	}
 	limit, _ := rollout.Scale(a.Rules.Tolerate, 0, 100) // an invalid number allows no node
 	if a.tolerates() && a.Rules.Tolerate.StrVal != "" {
-		limit = limit * existing / 100
+		limit = limit * a.count[exists] / 100
 	}
 	return s.violation(PolicyBudget, limit, len(a.Record.Tolerated), added)
 }

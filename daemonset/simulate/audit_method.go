@@ -6,16 +6,17 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
-// readMethod sets the fields for the pull and the gate.
-func (s *simulation) readMethod(v *view, pods []rollout.Pod) {
-	if s.prePulls() { // the images of a customized pod are unknown
-		v.pulled = s.options.Plan.CustomizePod != nil || len(v.lacking(s.template)) == 0 || s.undoSkipsPull(v.node)
-	}
-	a := s.attempt
+// hasPulled reports whether the policy pulls first, and the node has the new images or needs no pull.
+func (s *simulation) hasPulled(n *node) bool {
+	unknown := s.options.Plan.CustomizePod != nil // the images of a customized pod
+	return s.prePulls() && (unknown || len(n.lacking(s.template)) == 0 || s.undoSkipsPull(n))
+}
+
+// readGate sets the fields for the gate.
+func (a *attempt) readGate(v *view, pods []rollout.Pod) {
 	if key := a.Rules.Method.Gate; key != "" {
 		_, answered := v.obj.Labels[key]
 		v.held = answered || v.request() != ""
@@ -49,26 +50,14 @@ func (a *attempt) lacksVerdict(v *view) bool {
 	return a.Rules.Analysis && (!has(rollout.PassedLabel) || has(rollout.FailedLabel))
 }
 
-func (s *simulation) addRequests(changes map[*node]nodeChange, requests []daemonset.GateRequest) {
-	for _, r := range requests {
-		if n := s.node(r.Node); r.Token != "" {
-			change := changes[n]
-			change.request = true
-			changes[n] = change
-		}
-	}
-}
-
 // checkMethod checks the rule PolicyMethod.
-func (s *simulation) checkMethod(a *audit, changes map[*node]nodeChange) []Violation {
+func (s *simulation) checkMethod(a *audit) []Violation {
 	if a.attempt == nil || a.Rules.Method == (rollout.Method{}) {
 		return nil
 	}
 	var early, asked []string
-	held := 0
-	for i := range a.nodes {
-		v, change := &a.nodes[i], changes[a.nodes[i].node]
-		held += toInt(v.held && v.counts())
+	for _, change := range a.changes {
+		v := &change.node.view
 		if change.request && !v.held {
 			asked = append(asked, v.obj.Name)
 		}
@@ -76,7 +65,7 @@ func (s *simulation) checkMethod(a *audit, changes map[*node]nodeChange) []Viola
 			early = append(early, v.obj.Name)
 		}
 	}
-	return append(s.violation(PolicyMethod, 0, len(early), early), s.violation(PolicyMethod, a.budget.MaxUnavailable, held+len(asked), asked)...)
+	return append(s.violation(PolicyMethod, 0, len(early), early), s.violation(PolicyMethod, a.budget.MaxUnavailable, a.count[isHeld]+len(asked), asked)...)
 }
 
 // isEarly reports whether a change of the outdated pod skips the gate or the pull.
@@ -87,6 +76,6 @@ func (s *simulation) isEarly(v *view, change nodeChange) bool {
 	case len(change.deletes) > 0 && m.Gate != "":
 		return !v.requested || v.obj.Labels[m.Gate] != v.request()
 	default:
-		return s.prePulls() && v.count.ready && !v.down && !v.pulled
+		return s.prePulls() && v.count.ready && !v.down && !s.hasPulled(v.node)
 	}
 }

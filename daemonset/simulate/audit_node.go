@@ -2,11 +2,10 @@ package simulate
 
 import (
 	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/daemonplan/daemonplan/placement"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -24,12 +23,15 @@ type view struct {
 	reached          bool // the update can be the cause of a problem on the node
 	skipped          bool // the rules leave out the node, except for repairs
 	broken           bool // an outdated pod is broken
-	pulled           bool // the policy pulls first, and the node has the new images or needs no pull
 	held, requested  bool // the node has a request or the label of the gate; the request applies to this attempt
 	failing          bool // the node is reached, and an updated pod is broken
 	sick             bool // the daemon was broken on the node before the update
 	excused          bool // the update does not work on the sick or tolerated node, so it is no member of a stage
 	spared           bool // the outdated pod of the sick node is unavailable, and uses no budget
+
+	facts facts
+	pool  string    // see poolOf
+	until time.Time // when the view can change by itself; zero means never
 }
 
 func (v *view) hasUpdated() bool { return v.count.updated+v.count.finishedUpdated > 0 }
@@ -48,45 +50,40 @@ func (v *view) done() bool { return v.available() && v.hasUpdated() && v.count.t
 
 func (v *view) baked() bool { return v.done() && !v.down && !v.terms.Pending }
 
-// views returns all nodes. With a policy, a removed node counts while it has a pod.
-func (s *simulation) views() []view {
-	views := make([]view, 0, len(s.nodes))
-	for _, n := range s.nodes {
-		if !n.removed() {
-			views = append(views, s.viewOf(n))
-		}
+// viewOf reads a node as it is now.
+func (s *simulation) viewOf(n *node) view {
+	v := view{node: n, wanted: n.eligible}
+	s.census.until = time.Time{}
+	for _, p := range n.pods {
+		s.hasCome(s.changesAt(p))
 	}
-	var removed []*node
-	s.strays = slices.DeleteFunc(s.strays, func(p *pod) bool { return s.pods[p.obj.Name] == nil })
-	for _, p := range s.strays {
-		name, _ := placement.TargetNode(p.obj)
-		i := slices.IndexFunc(removed, func(n *node) bool { return n.obj.Name == name })
-		if i < 0 {
-			i, removed = len(removed), append(removed, &node{obj: &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name}}, result: Node{Removed: 1}})
-		}
-		removed[i].pods = append(removed[i].pods, p)
+	if s.attempt != nil {
+		s.readAttempt(&v)
 	}
-	for _, n := range removed {
-		n.count = s.countPods(n, nil)
-		views = append(views, s.viewOf(n))
-	}
-	return views
+	s.attempt.noteFacts(&v)
+	v.until = s.census.until
+	return v
 }
 
-func (s *simulation) viewOf(n *node) view {
-	v, a := view{node: n, wanted: n.eligible}, s.attempt
-	if a == nil {
-		return v
+// changesAt returns when a pod becomes available or broken by itself. The time can be zero.
+func (s *simulation) changesAt(p *pod) time.Time {
+	health, availableAt := s.health(p)
+	if health == rollout.NotReady {
+		return rollout.BrokenAt(p.obj, s.deadline())
 	}
+	return availableAt
+}
+
+func (s *simulation) readAttempt(v *view) {
+	a, n := s.attempt, v.node
 	if a.stable != nil && !n.removed() {
 		v.stableRuns = a.stable.Decide(n.obj).ShouldRun()
 		v.wanted, v.moved = n.eligible || v.stableRuns, n.eligible != v.stableRuns && n.count.total() == 0
 	}
 	v.chosen = listed(a.Record.Chosen, n.obj.Name)
 	if v.wanted || len(n.pods) > 0 || v.chosen && s.matcher.Decide(n.obj).ShouldContinueRunning() {
-		s.readPods(&v)
+		s.readPods(v)
 	}
-	return v
 }
 
 // readPods sets the fields that depend on the pods of the node.
@@ -100,10 +97,11 @@ func (s *simulation) readPods(v *view) {
 	}
 	if s.policy.Node != nil && !v.removed() {
 		v.terms = s.policy.Node(v.obj, pods, s.clock())
+		s.hasCome(v.terms.Until)
 	}
 	v.reached = !v.terms.Exempt && !v.downBefore && a.reaches(v, pods)
 	v.broken = slices.ContainsFunc(pods, func(p rollout.Pod) bool { return !p.Updated && s.isBroken(p, outage) })
-	s.readMethod(v, pods)
+	a.readGate(v, pods)
 	if a.skips(v) {
 		v.skipped, v.terms.Exempt = true, true
 	}
@@ -137,9 +135,9 @@ func (s *simulation) isBroken(p rollout.Pod, outage *corev1.NodeCondition) bool 
 	case p.Terminating:
 		return false
 	case p.Health == rollout.NotReady:
-		return !rollout.BrokenAt(p.Object, s.deadline()).After(s.clock())
+		return s.hasCome(rollout.BrokenAt(p.Object, s.deadline()))
 	}
-	return outage != nil && !outage.LastTransitionTime.Add(s.deadline()).After(s.clock())
+	return outage != nil && s.hasPassed(outage.LastTransitionTime.Time, s.deadline())
 }
 
 // repairs reports whether the outdated pod can be replaced before its turn, because it can be the cause of a problem.

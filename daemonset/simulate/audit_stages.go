@@ -1,29 +1,14 @@
 package simulate
 
 import (
+	"maps"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/labels"
 
-	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 	"github.com/daemonplan/daemonplan/placement"
 	"github.com/daemonplan/daemonplan/rollout"
 )
-
-// countNodes returns the number of nodes that count for the limits, are not excused, and have a property.
-func countNodes(nodes []view, has func(*view) bool) int {
-	total := 0
-	for i := range nodes {
-		total += toInt(nodes[i].counts() && !nodes[i].excused && has(&nodes[i]))
-	}
-	return total
-}
-
-// pool contains the nodes to which the number of a stage applies. Without Stage.PerLabel, these are all nodes.
-type pool struct {
-	nodes []view
-	size  int
-}
 
 // poolOf returns the same text for all nodes of a pool.
 func poolOf(v *view, stage *rollout.Stage) string {
@@ -33,67 +18,72 @@ func poolOf(v *view, stage *rollout.Stage) string {
 	return ""
 }
 
-// pools returns the pools of a stage without a selector.
-func (a *audit) pools(stage *rollout.Stage) (pools []pool) {
-	if stage.PerLabel == "" {
-		return []pool{{a.nodes, a.size(stage)}}
+// nextStage returns the first stage that has not passed. The attempt and the result can be nil.
+func (a *attempt) nextStage() *rollout.Stage {
+	if a == nil || a.passed >= len(a.Rules.Stages) {
+		return nil
 	}
-	existing := slices.DeleteFunc(slices.Clone(a.nodes), func(v view) bool { return v.removed() || !v.wanted && !v.reached })
-	for _, nodes := range inspect.GroupBy(existing, func(v *view) string { return poolOf(v, stage) }) {
-		size, _ := rollout.Scale(&stage.Nodes, 0, len(nodes)) // an invalid number allows no node
-		pools = append(pools, pool{nodes, size})
-	}
-	return pools
+	return a.Rules.Stages[a.passed]
+}
+
+// noteMembership sets the facts that show whether a stage has its evidence.
+func (a *attempt) noteMembership(v *view, stage *rollout.Stage) {
+	f, isMember := &v.facts, v.counts() && !v.excused && a.isMember(v, stage)
+	f[isFailing] = v.failing
+	f[isBakedMember] = isMember && v.baked() && !a.lacksVerdict(v)
+	f[isAwaitedMember] = isMember && !f[isBakedMember] && a.waitsFor(v, stage)
+}
+
+// notePool sets the facts for the number of a stage. With Stage.PerLabel, only working nodes are needed.
+func (a *attempt) notePool(v *view, stage *rollout.Stage) { //nolint:cyclop // one table
+	f, counts := &v.facts, v.counts() && !v.excused
+	v.pool = poolOf(v, stage)
+	f[isInPool] = stage.Selector == nil && (stage.PerLabel == "" || !v.removed() && f[isDesired])
+	f[isNeeded] = counts && v.eligible && (stage.PerLabel == "" || !v.down && !v.sick && !placement.IsShuttingDown(v.obj))
+	f[isSickChoice] = v.chosen && v.sick
+	f[takesRoom] = counts && (v.reached || v.requested) && (v.chosen || !a.recorded && !a.isNew(v) && !v.removed())
 }
 
 // openStage returns the first stage without evidence, or nil. A stage that has had its evidence stays passed.
-func (a *audit) openStage() *rollout.Stage {
+func (s *simulation) openStage() *rollout.Stage {
+	a := s.attempt
 	switch {
-	case a.IsWayBack() || len(a.Rules.Stages) == 0:
+	case a.IsWayBack():
 		return nil
 	case !a.IsApproved(a.Rules.Approval):
-		a.passed = 0
-		return a.Rules.Stages[0]
+		s.setPassed(0)
+		return a.nextStage()
 	}
-	for ; a.passed < len(a.Rules.Stages); a.passed++ {
-		if stage := a.Rules.Stages[a.passed]; !a.hasEvidence(stage) {
-			return stage
-		}
+	for a.nextStage() != nil && s.hasEvidence(a.nextStage()) {
+		s.setPassed(a.passed + 1)
 	}
-	return nil
+	return a.nextStage()
 }
 
-// hasEvidence reports whether no node fails, and the members of the stage have baked.
-func (a *audit) hasEvidence(stage *rollout.Stage) bool {
-	baked, awaited := 0, 0
-	for i := range a.nodes {
-		switch v := &a.nodes[i]; {
-		case v.failing:
-			return false
-		case !v.counts() || v.excused || !a.isMember(v, stage):
-		case v.baked() && !a.lacksVerdict(v):
-			baked++
-		default:
-			awaited += toInt(a.waitsFor(v, stage))
-		}
+func (s *simulation) setPassed(stages int) {
+	if s.attempt.passed != stages {
+		s.attempt.passed = stages
+		s.census.mark(s.nodes...)
+		s.takeCensus()
 	}
-	return awaited == 0 && baked >= toInt(a.passed == 0) && !a.lacksMembers(stage)
 }
 
-// lacksMembers reports whether too few members have baked in a pool. With Stage.PerLabel, only working nodes are needed.
-func (a *audit) lacksMembers(stage *rollout.Stage) bool {
-	isNeeded := func(v *view) bool {
-		return v.eligible && (stage.PerLabel == "" || !v.down && !v.sick && !placement.IsShuttingDown(v.obj))
+// hasEvidence reports whether no node fails, and enough members have baked in each pool.
+func (s *simulation) hasEvidence(stage *rollout.Stage) bool {
+	c := &s.census
+	if c.all[isFailing]+c.all[isAwaitedMember] > 0 || c.all[isBakedMember] < toInt(s.attempt.passed == 0) {
+		return false
 	}
-	hasBaked := func(v *view) bool { return a.isMember(v, stage) && v.baked() && !a.lacksVerdict(v) }
-	return stage.Selector == nil && slices.ContainsFunc(a.pools(stage), func(p pool) bool {
-		return countNodes(p.nodes, hasBaked) < min(p.size, countNodes(p.nodes, isNeeded))
+	return !slices.ContainsFunc(slices.Sorted(maps.Keys(c.pools)), func(id string) bool {
+		pool := c.pools[id]
+		return pool[isBakedMember] < min(size(stage, pool), pool[isNeeded])
 	})
 }
 
-func (a *audit) size(stage *rollout.Stage) int {
-	size, _ := rollout.Scale(&stage.Nodes, 0, a.progress.Desired) // an invalid number allows no node
-	return size
+// size returns the number of a stage for these nodes.
+func size(stage *rollout.Stage, pool *tally) int {
+	nodes, _ := rollout.Scale(&stage.Nodes, 0, pool[isDesired]) // an invalid number allows no node
+	return nodes
 }
 
 // isMember reports whether a node belongs to a stage. Without a record, any reached node can have been chosen.
@@ -123,22 +113,22 @@ func (a *attempt) belongsToAny(v *view, stages []*rollout.Stage) bool {
 
 // checkStages checks that nodes get the new template only in their turn.
 func (s *simulation) checkStages(a *audit) []Violation {
-	stage := a.openStage()
+	stage := s.openStage()
 	if stage == nil {
 		return nil
 	}
 	// The record does not say which step chose a node, so the size of the open step limits all of them.
 	passed := slices.DeleteFunc(slices.Clone(a.Rules.Stages[:a.passed]), func(p *rollout.Stage) bool { return p.Selector == nil && stage.Selector == nil })
 	var others []string
-	members := map[string][]string{} // by pool
-	early := toInt(a.disrupted == 0) // one broken pod can free the budget
+	members := map[string][]string{}          // by pool
+	early := toInt(a.count[isDisrupted] == 0) // one broken pod can free the budget
 	for _, v := range a.starting {
 		switch {
 		case a.repairs(v) || a.belongsToAny(v, passed):
 		case v.broken && early > 0 && !a.isMember(v, stage):
 			early--
 		case a.canJoin(v, stage):
-			members[poolOf(v, stage)] = append(members[poolOf(v, stage)], v.obj.Name)
+			members[v.pool] = append(members[v.pool], v.obj.Name)
 		default:
 			others = append(others, v.obj.Name)
 		}
@@ -149,12 +139,11 @@ func (s *simulation) checkStages(a *audit) []Violation {
 
 // checkPools checks that each pool has room for its members that start.
 func (s *simulation) checkPools(a *audit, stage *rollout.Stage, members map[string][]string) (violations []Violation) {
-	if stage.Selector != nil || len(members) == 0 {
+	if stage.Selector != nil {
 		return nil
 	}
-	for _, p := range a.pools(stage) {
-		starting := members[poolOf(&p.nodes[0], stage)]
-		violations = append(violations, s.violation(PolicyWait, a.room(stage, p), len(starting), starting)...)
+	for _, id := range slices.Sorted(maps.Keys(members)) {
+		violations = append(violations, s.violation(PolicyWait, a.room(stage, id, s.census.pools[id]), len(members[id]), members[id])...)
 	}
 	return violations
 }
@@ -175,35 +164,42 @@ func (a *audit) filledEarly() (names []string) {
 }
 
 // room returns how many more members of a pool can start. Removed members are replaced only up to twice its size.
-func (a *audit) room(stage *rollout.Stage, p pool) int {
-	chosen := len(a.Record.Chosen)
+func (a *audit) room(stage *rollout.Stage, id string, pool *tally) int {
+	chosen, wanted := len(a.Record.Chosen), size(stage, pool)
 	if stage.PerLabel != "" {
-		chosen = len(a.Record.Pools[rollout.DigestOf(poolOf(&p.nodes[0], stage))])
+		chosen = len(a.Record.Pools[rollout.DigestOf(id)])
 	}
-	for i := range p.nodes { // the template has not harmed a sick node
-		chosen -= toInt(p.nodes[i].chosen && p.nodes[i].sick)
-	}
+	chosen -= pool[isSickChoice] // the template has not harmed a sick node
 	// A percentage can have been more nodes, and an earlier choice can have replaced sick nodes that are now removed.
-	if stage.Nodes.StrVal == "" && len(a.Record.Chosen) > a.chosen && chosen-p.size > p.size {
+	if stage.Nodes.StrVal == "" && len(a.Record.Chosen) > a.chosen && chosen-wanted > wanted {
 		return 0
 	}
-	return max(0, p.size-countNodes(p.nodes, func(v *view) bool {
-		return (v.reached || v.requested) && (v.chosen || !a.recorded && !a.isNew(v) && !v.removed())
-	}))
+	return max(0, wanted-pool[takesRoom])
 }
 
 // tooManyFailed reports whether maxFailed stops the update. A removed node stays failed.
-func (a *audit) tooManyFailed() bool {
+func (s *simulation) tooManyFailed(a *audit) bool {
 	if a.Rules.MaxFailed == nil || a.IsWayBack() {
 		return false
 	}
-	added := countNodes(a.nodes, func(v *view) bool { return v.failing && !listed(a.failed, v.obj.Name) })
-	failed, limit := len(a.failed)+added, a.Rules.MaxFailed.Pods
-	for i := range a.nodes {
-		failed -= toInt((a.nodes[i].done() || a.nodes[i].pulled && a.nodes[i].count.outdated > 0) && listed(a.failed, a.nodes[i].obj.Name))
-	}
-	if stage := a.openStage(); stage != nil && stage.Selector == nil && a.passed == 0 {
-		limit = min(limit, a.size(stage))
+	failed, limit := a.count[countsAsFailed]+s.failedBefore(), a.Rules.MaxFailed.Pods
+	if stage := s.openStage(); stage != nil && stage.Selector == nil && a.passed == 0 {
+		limit = min(limit, size(stage, a.count))
 	}
 	return failed >= max(limit, 1) || len(a.Record.Failed) > 0
+}
+
+// failedBefore returns what the failed nodes of the last record add to those that fail now.
+func (s *simulation) failedBefore() int {
+	list := s.attempt.failed
+	if len(list) == 0 {
+		return 0
+	}
+	failed := len(list)
+	for v := range s.views() {
+		if listed(list, v.obj.Name) {
+			failed -= toInt(v.facts[countsAsFailed]) + toInt(v.done() || v.count.outdated > 0 && s.hasPulled(v.node))
+		}
+	}
+	return failed
 }

@@ -2,6 +2,7 @@ package simulate
 
 import (
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -43,6 +44,10 @@ type node struct {
 	pods     []*pod
 	count    podCount // of pods
 	result   Node
+	share    share // that simulation.totals contains
+
+	view  view // of the last census; zero if the node was removed
+	stale bool // whether the node is in census.stale
 
 	images    []string // that the node has pulled
 	preparing string   // the last request that the gate program has seen
@@ -50,6 +55,8 @@ type node struct {
 	rejections int      // of new pods, by the kubelet
 	victims    []string // see Preemption.Pods
 }
+
+func compareNodes(a, b *node) int { return strings.Compare(a.obj.Name, b.obj.Name) }
 
 // readiness returns the status of the Ready condition. A node without this condition counts as ready.
 func (n *node) readiness() corev1.ConditionStatus {

@@ -57,6 +57,7 @@ func (s *simulation) takeDown(n *node, status corev1.ConditionStatus) {
 	n.obj = n.obj.DeepCopy()
 	s.putNode(n.obj, status)
 	n.eligible = n.eligible && s.matcher.Decide(n.obj).ShouldRun()
+	s.noteChange(n)
 	for _, p := range n.pods {
 		s.setStatus(p, p.obj.Status.Phase, corev1.ConditionFalse)
 	}

@@ -1,6 +1,7 @@
 package simulate
 
 import (
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -12,11 +13,11 @@ import (
 
 // runPrograms lets the gate program and the analysis react to a sync.
 func (s *simulation) runPrograms(plan daemonset.Plan) {
-	if s.options.Model.Gate > 0 && s.policy.Rules.Method.Gate != "" {
-		for _, n := range s.nodes {
-			s.answerGate(n)
-		}
+	slices.SortFunc(s.unanswered, compareNodes)
+	for _, n := range slices.Compact(s.unanswered) {
+		s.answerGate(n)
 	}
+	s.unanswered = s.unanswered[:0]
 	if s.options.Model.Verdict > 0 && plan.Rollout != nil && plan.Rollout.Phase == rollout.AwaitingAnalysis {
 		for _, n := range s.nodes {
 			if n.complete() && !n.pods[0].analyzed {
@@ -25,6 +26,10 @@ func (s *simulation) runPrograms(plan daemonset.Plan) {
 			}
 		}
 	}
+}
+
+func (s *simulation) hasGateProgram() bool {
+	return s.options.Model.Gate > 0 && s.policy.Rules.Method.Gate != ""
 }
 
 func (s *simulation) pass(p *pod) bool {
@@ -73,6 +78,7 @@ func (s *simulation) scheduleGate(n *node, at time.Duration, value string) {
 		}
 		n.obj = &obj
 		s.each(func(p *daemonset.Planner) { p.PutNode(&obj) })
+		s.noteChange(n)
 		return true
 	})
 }

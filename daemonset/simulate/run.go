@@ -134,17 +134,18 @@ func (s *simulation) syncQuietly(ctx context.Context) (early Outcome, err error)
 // needsSync reports whether a sync is due at a time. It is false if a pod only begins to count as broken, because that usually
 // changes nothing but the account.
 func (s *simulation) needsSync(at time.Duration) bool {
-	if at != s.nextSync {
-		return false
+	if at != s.nextSync || !s.policy.Rules.LimitDamage && !s.options.Steer {
+		return at == s.nextSync
 	}
 	isDue := func(t time.Time) bool { return !t.IsZero() && s.roundUp(t.Sub(s.result.Start)) == at }
 	breaks := func(p *pod) bool {
 		health, _ := s.health(p)
 		return health == rollout.NotReady && isDue(rollout.BrokenAt(p.obj, s.deadline()))
 	}
-	return !s.policy.Rules.LimitDamage && !s.options.Steer ||
-		!slices.ContainsFunc(s.nodes, func(n *node) bool { return slices.ContainsFunc(n.pods, breaks) }) ||
-		slices.ContainsFunc(s.views(), func(v view) bool { return isDue(v.terms.Until) })
+	s.takeCensus()
+	due := s.census.expiries[:s.census.expiredBy(at)]
+	return !slices.ContainsFunc(due, func(e expiry) bool { return slices.ContainsFunc(e.node.pods, breaks) }) ||
+		slices.ContainsFunc(due, func(e expiry) bool { return isDue(e.node.view.terms.Until) })
 }
 
 // deadline returns how long a pod can be not ready before it counts as broken.
@@ -239,12 +240,8 @@ func (s *simulation) canContinue(plan daemonset.Plan) bool {
 	onlyUpdates := len(plan.Creates) == 0 && !slices.ContainsFunc(plan.Deletes, func(d daemonset.PodDelete) bool {
 		return d.Reason != daemonset.Outdated && d.Reason != daemonset.OutdatedUnavailable && d.Reason != daemonset.LeftIneligibleNode
 	})
-	outdated, withoutNode := 0, s.podTotal
-	for _, n := range s.nodes {
-		outdated += n.count.outdated
-		withoutNode -= len(n.pods)
-	}
-	return !onlyUpdates && outdated+withoutNode > 0
+	withoutNode := s.podTotal - s.totals.pods
+	return !onlyUpdates && s.totals.outdated+withoutNode > 0
 }
 
 // changesHistory reports whether a plan changes owners, revisions or revision labels, except that it deletes old revisions.

@@ -51,6 +51,11 @@ type simulation struct {
 	nextSync  time.Duration   // when a sync is necessary although nothing changes; zero means never
 	recheck   time.Duration   // the same, but only for the record and the account
 
+	totals     share   // of all nodes
+	available  []int   // share.available by zone
+	unanswered []*node // nodes that have changed since the gate program has seen them
+	census     census  // for the audit
+
 	room    *capacity.Cluster
 	demands map[string]*capacity.Pod // of new pods, by revision hash
 
@@ -103,6 +108,7 @@ func newSimulation(snapshot daemonset.Snapshot, o Options, plan daemonset.Plan) 
 		suspended: snapshot.Suspended,
 		pods:      map[string]*pod{},
 		pulls:     map[string]*pod{},
+		census:    newCensus(),
 		demands:   map[string]*capacity.Pod{},
 		result: Result{
 			DaemonSetRef: daemonset.Ref{Namespace: ds.Namespace, Name: ds.Name, UID: ds.UID},
@@ -123,8 +129,9 @@ func newSimulation(snapshot daemonset.Snapshot, o Options, plan daemonset.Plan) 
 	s.loadTemplate(objects.Revisions)
 	s.loadNodes(objects.Nodes, plan)
 	s.loadPods(objects)
+	s.available = make([]int, len(s.result.Zones))
 	for _, n := range s.nodes {
-		n.count = s.countPods(n, nil)
+		s.noteChange(n)
 		n.result.States = []StatePeriod{{State: n.state()}}
 	}
 	budget, _ := rollout.BudgetFor(s.strategy, s.result.Desired) // valid, because a plan exists
@@ -187,6 +194,7 @@ func (s *simulation) addNode(obj *corev1.Node, eligible bool) *node {
 	}
 	i, _ := s.findNode(obj.Name)
 	s.nodes = slices.Insert(s.nodes, i, n)
+	s.census.addNode(n)
 	return n
 }
 

@@ -1,0 +1,132 @@
+package daemonset
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/daemonplan/daemonplan/placement"
+	"github.com/daemonplan/daemonplan/rollout"
+)
+
+// load replaces everything in the cluster. A caller that needs no node reports can pass the nodes by name, and must keep them up to date.
+func (c *cluster) load(o Objects, existing map[string]*corev1.Node) error {
+	*c = newCluster(c.options)
+	c.strategy = kubernetes{c}
+	c.rollout = rollout.Input{EmulatedVersion: c.options.EmulatedVersion, ReplaceInPlace: c.options.Surge == SurgeOrReplace}
+	var err error
+	if c.ds, err = parseDaemonSet(o.DaemonSet, c.options); err != nil {
+		return err
+	}
+	c.matcher = placement.NewMatcher(&o.DaemonSet.Spec.Template.Spec, c.options.Placement)
+	if c.ds.skipReason() != "" {
+		return c.loadNodes(o.Nodes)
+	}
+	if c.history, err = c.ds.readHistory(o); err != nil {
+		return err
+	}
+	c.revision, c.hashes = c.history.current, c.history.hashes()
+	c.template = c.ds.podTemplate(c.revision, c.options.Placement)
+	c.readPolicy()
+	if existing != nil && c.options.Scheduling == nil && !c.rollout.Policy.Rules.KeepStable { // otherwise the matcher does not decide alone
+		c.existing = existing
+		o.Nodes = slices.DeleteFunc(slices.Clone(o.Nodes), c.omits)
+	}
+	if err := c.loadNodes(o.Nodes); err != nil {
+		return err
+	}
+	if err := c.loadPods(o.Pods); err != nil {
+		return err
+	}
+	c.loadOtherPods(o)
+	return c.ds.checkUID(o)
+}
+
+func (c *cluster) loadNodes(objects []*corev1.Node) error {
+	c.nodes = make([]*node, 0, len(objects))
+	c.changed = make([]*node, 0, len(objects))
+	c.index = make(map[string]*node, len(objects))
+	type namedNode struct {
+		name string // a copy, so that sorting need not read the objects
+		obj  *corev1.Node
+	}
+	named := make([]namedNode, len(objects))
+	for i, obj := range objects {
+		switch {
+		case obj == nil:
+			return invalidEntry("nodes", i, errIsNil)
+		case obj.Name == "":
+			return invalidEntry("nodes", i, errHasNoName)
+		}
+		named[i] = namedNode{obj.Name, obj}
+	}
+	// Later steps visit the nodes by name, which is faster if they are in that order in memory.
+	slices.SortFunc(named, func(a, b namedNode) int { return strings.Compare(a.name, b.name) })
+	nodes, pods := make([]node, len(objects)), make([]pod, len(objects))
+	for i, entry := range named {
+		n := &nodes[i]
+		n.name, n.pods = entry.name, pods[i:i:i+1] // most nodes have one pod
+		c.nodes, c.index[n.name] = append(c.nodes, n), n
+		c.setNode(n, entry.obj)
+	}
+	if len(c.index) < len(objects) {
+		return duplicateName("nodes", objects, func(o *corev1.Node) string { return o.Name })
+	}
+	return nil
+}
+
+func (c *cluster) loadPods(objects []*corev1.Pod) error {
+	names, count := make(map[string]struct{}, min(len(objects), len(c.nodes))), 0
+	for i, obj := range objects {
+		if i%prefetchSize == 0 {
+			prefetch(objects[i:min(i+prefetchSize, len(objects))])
+		}
+		if obj == nil {
+			return invalidEntry("pods", i, errIsNil)
+		}
+		if !c.addPod(obj) {
+			continue
+		}
+		if obj.Name == "" {
+			return invalidEntry("pods", i, errHasNoName)
+		}
+		names[obj.Name] = struct{}{}
+		count++
+	}
+	if len(names) == count {
+		return nil
+	}
+	claimed := slices.DeleteFunc(slices.Clone(objects), func(obj *corev1.Pod) bool {
+		owned, change := c.ds.claim(&obj.ObjectMeta)
+		return !owned && change == ""
+	})
+	return duplicateName("pods", claimed, func(o *corev1.Pod) string { return o.Name })
+}
+
+var (
+	errIsNil     = errors.New("is nil")
+	errHasNoName = errors.New("has no name")
+)
+
+func invalidEntry(list string, i int, err error) error {
+	return &InvalidError{Field: fmt.Sprintf("%s[%d]", list, i), Err: err}
+}
+
+// duplicateName returns an error that contains the first name, in alphabetical order, that two
+// objects have. It returns nil if there is none.
+func duplicateName[T any](list string, objects []T, name func(T) string) error {
+	names := make([]string, len(objects))
+	for i, obj := range objects {
+		names[i] = name(obj)
+	}
+	slices.Sort(names)
+	for i := 1; i < len(names); i++ {
+		if names[i-1] == names[i] {
+			return &InvalidError{Field: list, Err: fmt.Errorf("duplicate name %q", names[i])}
+		}
+	}
+	return nil
+}

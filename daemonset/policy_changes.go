@@ -1,0 +1,94 @@
+package daemonset
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/daemonplan/daemonplan/internal/pulls"
+	"github.com/daemonplan/daemonplan/rollout"
+)
+
+// This file finds the nodes that another record affects. An update changes its record again and again, but usually for one node.
+
+// markAffected marks the nodes whose outcome can differ between two records.
+func (a *attempt) markAffected(old, r *rollout.Record) {
+	if p := &a.rollout.Policy; p.Node != nil && !p.IgnoresRecord || !sameForAllNodes(old, r) {
+		a.markAllChanged()
+		return
+	}
+	for _, n := range a.lists.lacksPod { // they also read LastAwaited, and whether PodRemoved is full
+		a.markChanged(n)
+	}
+	for _, name := range slices.Concat(changedKeys(old.Awaited, r.Awaited), changedKeys(old.PullWaits, r.PullWaits)) {
+		if n := a.index[name]; n != nil {
+			a.markChanged(n)
+		}
+	}
+	a.markDigests(slices.Concat(
+		inOnlyOne(old.Chosen, r.Chosen), inOnlyOne(old.Failed, r.Failed), inOnlyOne(old.Early, r.Early),
+		inOnlyOne(old.PodRemoved, r.PodRemoved), inOnlyOne(old.Baked, r.Baked), inOnlyOne(old.Sick, r.Sick),
+		inOnlyOne(old.Suspects, r.Suspects), inOnlyOne(old.Tolerated, r.Tolerated), changedKeys(old.Unsteady, r.Unsteady),
+	))
+}
+
+// sameForAllNodes reports whether two records agree in everything that the evaluation of any node can read.
+func sameForAllNodes(a, b *rollout.Record) bool {
+	type shared struct {
+		attempt                                                int64
+		passed                                                 int
+		started, opened                                        time.Time
+		stable, previous                                       string
+		promoted, staleApproval, keepStable, failed, pullsFull bool
+	}
+	of := func(r *rollout.Record) shared {
+		return shared{
+			r.Attempt, r.Passed, r.Started.UTC(), r.Opened.UTC(), r.Stable, r.Previous,
+			r.Promoted, r.StaleApproval, r.KeepStable, len(r.Failed) > 0, len(r.PullWaits) >= pulls.MaxWaits,
+		}
+	}
+	return of(a) == of(b) && slices.Equal(a.Rejected, b.Rejected) && slices.EqualFunc(a.Outages, b.Outages, time.Time.Equal)
+}
+
+// markDigests marks the nodes that have one of the digests. Two nodes can have the same.
+func (a *attempt) markDigests(digests []rollout.Digest) {
+	if len(digests) == 0 {
+		return
+	}
+	slices.Sort(digests)
+	for _, n := range a.nodes {
+		if n.digest == 0 {
+			n.digest = rollout.DigestOf(n.name)
+		}
+		if _, found := slices.BinarySearch(digests, n.digest); found {
+			a.markChanged(n)
+		}
+	}
+}
+
+// inOnlyOne returns the elements that only one of two sorted sets contains.
+func inOnlyOne(a, b []rollout.Digest) (elements []rollout.Digest) {
+	for len(a) > 0 && len(b) > 0 {
+		switch {
+		case a[0] < b[0]:
+			elements, a = append(elements, a[0]), a[1:]
+		case b[0] < a[0]:
+			elements, b = append(elements, b[0]), b[1:]
+		default:
+			a, b = a[1:], b[1:]
+		}
+	}
+	return slices.Concat(elements, a, b)
+}
+
+// changedKeys returns the keys that only one map contains, or whose values are not identical.
+func changedKeys[K rollout.Digest | string, V comparable](a, b map[K]V) []K {
+	if maps.Equal(a, b) {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Concat(slices.Sorted(maps.Keys(a)), slices.Sorted(maps.Keys(b))), func(key K) bool {
+		x, inA := a[key]
+		y, inB := b[key]
+		return inA && inB && x == y
+	})
+}
