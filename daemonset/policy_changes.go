@@ -17,7 +17,7 @@ func (a *attempt) markAffected(old, r *rollout.Record) {
 		a.markAllChanged()
 		return
 	}
-	for _, n := range a.lists.lacksPod { // they also read LastAwaited, and whether PodRemoved is full
+	for _, n := range a.lists.lacksPod { // only they read LastAwaited and PodRemoved
 		a.markChanged(n)
 	}
 	for _, name := range slices.Concat(changedKeys(old.Awaited, r.Awaited), changedKeys(old.PullWaits, r.PullWaits)) {
@@ -26,9 +26,8 @@ func (a *attempt) markAffected(old, r *rollout.Record) {
 		}
 	}
 	a.markDigests(slices.Concat(
-		inOnlyOne(old.Chosen, r.Chosen), inOnlyOne(old.Failed, r.Failed), inOnlyOne(old.Early, r.Early),
-		inOnlyOne(old.PodRemoved, r.PodRemoved), inOnlyOne(old.Baked, r.Baked), inOnlyOne(old.Sick, r.Sick),
-		inOnlyOne(old.Suspects, r.Suspects), inOnlyOne(old.Tolerated, r.Tolerated), changedKeys(old.Unsteady, r.Unsteady),
+		inOnlyOne(old.Chosen, r.Chosen), inOnlyOne(old.Failed, r.Failed), inOnlyOne(old.Early, r.Early), inOnlyOne(old.Baked, r.Baked),
+		inOnlyOne(old.Sick, r.Sick), inOnlyOne(old.Suspects, r.Suspects), inOnlyOne(old.Tolerated, r.Tolerated), changedKeys(old.Unsteady, r.Unsteady),
 	))
 }
 

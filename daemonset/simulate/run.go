@@ -37,8 +37,22 @@ import (
 // The error is a *daemonset.InvalidError if no plan is possible, or it names the invalid field of the model.
 // The result is then zero.
 func Run(ctx context.Context, s daemonset.Snapshot, o Options) (Result, error) {
-	if err := o.Model.check(); err != nil {
+	sim, err := start(s, o)
+	if err != nil {
 		return Result{}, err
+	}
+	outcome, err := sim.run(ctx)
+	if err != nil {
+		return Result{}, err
+	}
+	sim.observe() // the last changes, if the simulation ended early
+	return sim.finish(outcome)
+}
+
+// start returns a simulation with its first tasks.
+func start(s daemonset.Snapshot, o Options) (*simulation, error) {
+	if err := o.Model.check(); err != nil {
+		return nil, err
 	}
 	s.Pending = expectations.Pending{}
 	o = o.forDaemonSet(s.Objects.DaemonSet)
@@ -47,18 +61,13 @@ func Run(ctx context.Context, s daemonset.Snapshot, o Options) (Result, error) {
 	}
 	plan, err := daemonset.Compute(s, o.Plan)
 	if err != nil {
-		return Result{}, err
+		return nil, err
 	}
 	sim := newSimulation(s, o.withDefaults(), plan)
 	sim.scheduleNodeChanges()
 	sim.scheduleUnready()
 	sim.assumeContainers()
-	outcome, err := sim.run(ctx)
-	if err != nil {
-		return Result{}, err
-	}
-	sim.observe() // the last changes, if the simulation ended early
-	return sim.finish(outcome, s.Objects.DaemonSet.Spec.UpdateStrategy)
+	return sim, nil
 }
 
 // run simulates until no more changes can happen, and then returns an empty outcome. If it ends earlier, the outcome says

@@ -32,6 +32,7 @@ type simulation struct {
 	planner   *daemonset.Planner             // of the DaemonSet controller; contains all objects
 	steering  *daemonset.Planner             // of the program that steers; nil without steering
 	strategy  appsv1.DaemonSetUpdateStrategy // that the update follows
+	declared  appsv1.DaemonSetUpdateStrategy // that Result.Final has
 	template  *corev1.PodSpec                // of the current revision
 	restores  bool                           // the simulation began with a rejected template, and the current revision is the stable one
 	matcher   *placement.Matcher             // for template
@@ -101,6 +102,7 @@ func newSimulation(snapshot daemonset.Snapshot, o Options, plan daemonset.Plan) 
 		equal:     plan.EqualHashes,
 		options:   o,
 		strategy:  ds.Spec.UpdateStrategy,
+		declared:  ds.Spec.UpdateStrategy,
 		template:  &ds.Spec.Template.Spec,
 		restores:  inspect.Restores(plan.Rollout),
 		planner:   daemonset.NewPlanner(o.Plan),

@@ -1,0 +1,98 @@
+package daemonset_test
+
+import (
+	"fmt"
+	"runtime"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/intstr"
+
+	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/internal/gen"
+	"github.com/daemonplan/daemonplan/internal/kube"
+)
+
+// TestPlannerRevisions lets a revision appear, change and disappear. Each of these changes affects the plan.
+func TestPlannerRevisions(t *testing.T) {
+	_, begins, recorded := benchPolicies()[0].states(t, 5)
+	own := recorded.Snapshot.Objects.Revisions[len(recorded.Snapshot.Objects.Revisions)-1]
+	disown := func(r *appsv1.ControllerRevision) { r.OwnerReferences[0].UID = "other" }
+	spoil := func(r *appsv1.ControllerRevision) { r.Data.Raw = []byte("{}") }
+	tests := map[string]func(r *appsv1.ControllerRevision){
+		"another owner has the name of the new revision": disown,
+		"it also has another template":                   func(r *appsv1.ControllerRevision) { disown(r); spoil(r) },
+		"an orphan":                                      func(r *appsv1.ControllerRevision) { r.OwnerReferences = nil },
+		"an orphan with another name":                    func(r *appsv1.ControllerRevision) { r.Name, r.OwnerReferences = "left", nil },
+		"other labels":                                   func(r *appsv1.ControllerRevision) { r.Name, r.Labels = "released", nil },
+		"another number":                                 func(r *appsv1.ControllerRevision) { r.Revision += 5 },
+		"other data":                                     spoil,
+		"no record":                                      func(r *appsv1.ControllerRevision) { r.Annotations = nil },
+		"an unreadable record":                           func(r *appsv1.ControllerRevision) { r.Annotations[daemonset.RecordAnnotation] = "" },
+	}
+	for name, change := range tests {
+		t.Run(name, func(t *testing.T) {
+			changed := own.DeepCopy()
+			change(changed)
+			p := newLoadedPlanner(t, begins)
+			samePlan := func() daemonset.Plan { return requireSamePlan(t, p, begins.Options) }
+			before := samePlan()
+			p.PutRevision(changed)
+			assert.NotEqual(t, before, samePlan())
+			p.PutRevision(own)
+			samePlan()
+			p.PutRevision(changed.DeepCopy())
+			samePlan()
+			p.RemoveRevision(kube.KeyOf(changed))
+			samePlan()
+		})
+	}
+}
+
+// TestPlannerWritesNewestRevision checks that the next write of the record is based on the last version of the revision.
+func TestPlannerWritesNewestRevision(t *testing.T) {
+	_, _, c := benchPolicies()[0].states(t, 5)
+	p := newLoadedPlanner(t, c)
+	for i, change := range revisionChanges(t, c.Snapshot)[1:] {
+		for j := range 2 { // the second time, the record stays
+			revision := change.versions[1].DeepCopy()
+			revision.ResourceVersion, revision.Annotations["note"] = fmt.Sprint(i, j), fmt.Sprint(j)
+			p.PutRevision(revision)
+			plan := requireSamePlan(t, p, c.Options)
+			require.Len(t, plan.Revisions, 1)
+			assert.Equal(t, revision.ResourceVersion, plan.Revisions[0].Revision.ResourceVersion)
+		}
+	}
+}
+
+func requireSamePlan(t *testing.T, p *loadedPlanner, o daemonset.Options) daemonset.Plan {
+	t.Helper()
+	got, err := p.Plan(p.state)
+	require.NoError(t, err)
+	o.NoNodeReports = true
+	want, err := daemonset.Compute(p.Snapshot(), o)
+	require.NoError(t, err)
+	require.Equal(t, want, got)
+	return got
+}
+
+// TestPlannerMemoryOfExcludedNodes covers one of many DaemonSets that each select a pool.
+func TestPlannerMemoryOfExcludedNodes(t *testing.T) {
+	const nodes = 20_000
+	c := clusterCase(nodes, rollingUpdate(intstr.FromInt32(1), intstr.FromInt32(0)), func(int) (string, bool) { return "", false })
+	c.Snapshot.Objects.DaemonSet.Spec.Template.Spec.NodeSelector = map[string]string{"pool": "gpu"}
+	before := heapSize()
+	p := newLoadedPlanner(t, gen.Case{Snapshot: c.Snapshot})
+	for i := range 1_000 {
+		p.PutNode(&corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: c.Snapshot.Objects.Nodes[i].Name}})
+	}
+	assert.LessOrEqual(t, (heapSize()-before)/nodes, 120.0, "bytes per node")
+
+	p.PutNode(&corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "node-00007", Labels: map[string]string{"pool": "gpu"}}})
+	assert.Len(t, requireSamePlan(t, p, daemonset.Options{}).Creates, 1)
+	runtime.KeepAlive(c)
+}
