@@ -47,11 +47,11 @@ func (d *Driver) Apply(ctx context.Context, o *Observation, plan daemonset.Plan)
 	a.run(ctx)
 
 	err := errors.Join(a.result.errors(), a.skipped)
+	d.logApply(ctx, o.key, a.result, err)
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	a.result.requeueWithin(d.recordPlan(plan, a.now))
 	a.recordRetryAfter()
-	d.logApply(ctx, o.key, a.result, err)
 	return a.result, err
 }
 

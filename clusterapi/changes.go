@@ -11,14 +11,21 @@ import (
 	"github.com/daemonplan/daemonplan/expectations"
 )
 
-// update calls change if events keep the planner up to date, which needs Config.Incremental. Events that come while
-// the planner is being loaded are applied afterwards.
-func (s *state) update(change func()) {
+// maxChanges is how many events can wait for one planner. They keep old versions of objects in memory.
+const maxChanges = 4096
+
+// update calls change if events keep the planner up to date, which needs Config.Incremental. It never waits: while a step holds
+// the planner, it queues the change. If the queue is full, the next sync loads all objects instead.
+func (s *state) update(change func(*state)) {
 	switch {
-	case s.loading:
+	case !s.held:
+		if s.loaded {
+			change(s)
+		}
+	case len(s.changes) < maxChanges:
 		s.changes = append(s.changes, change)
-	case s.loaded:
-		change()
+	default:
+		s.changes[maxChanges-1] = unload
 	}
 }
 
@@ -33,7 +40,7 @@ func (d *Driver) daemonSetChanged(prev, cur *appsv1.DaemonSet) {
 		d.daemonSetRestored(s)
 		return
 	}
-	s.update(func() {
+	s.update(func(s *state) {
 		resync := prev != nil && cur != nil && prev.ResourceVersion == cur.ResourceVersion
 		switch known := s.planner.DaemonSet(); {
 		case cur == nil || cur.UID != s.uid || resync:
@@ -62,7 +69,7 @@ func (d *Driver) podChanged(prev, cur *corev1.Pod) []types.NamespacedName {
 			if wentBack {
 				s.objectRestored(object(daemonset.PodKind, key.Namespace, key.Name))
 			}
-			s.update(func() { d.updatePod(s, prev, cur) })
+			s.update(func(s *state) { d.updatePod(s, prev, cur) })
 		}
 		if cur == nil {
 			s.pods.Deleted(object(daemonset.PodKind, key.Namespace, key.Name), prev.UID)
@@ -98,7 +105,7 @@ func (d *Driver) revisionChanged(prev, cur *appsv1.ControllerRevision) {
 		if cur == nil {
 			s.objects.Deleted(object(daemonset.RevisionKind, key.Namespace, key.Name), prev.UID)
 		}
-		s.update(func() {
+		s.update(func(s *state) {
 			if isNews(s, s.planner.Revision(key), prev, cur) {
 				s.planner.RemoveRevision(key)
 				s.planner.PutRevision(cur) // does nothing for nil
@@ -122,7 +129,7 @@ func (d *Driver) nodeChanged(prev, cur *corev1.Node) []types.NamespacedName {
 	}
 	name := keyOf(prev, cur).Name
 	for _, s := range d.daemonSets {
-		s.update(func() {
+		s.update(func(s *state) {
 			switch {
 			case !isNews(s, s.planner.Node(name), prev, cur):
 			case cur != nil:

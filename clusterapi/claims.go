@@ -61,9 +61,9 @@ func (a *applier) getDaemonSet(ctx context.Context) (*appsv1.DaemonSet, error) {
 // claim replaces the owner references of an object. The patch contains the resource version, because the
 // API server replaces the whole list.
 func (a *applier) claim(ctx context.Context, claim daemonset.Claim) error {
-	a.mu.Lock()
+	release := a.hold(a.state)
 	cached := a.state.cached(object(claim.Kind, claim.Ref.Namespace, claim.Ref.Name))
-	a.mu.Unlock()
+	release()
 	if cached == nil || cached.UID != claim.Ref.UID {
 		return fmt.Errorf("the observation does not contain the object with UID %q", claim.Ref.UID)
 	}

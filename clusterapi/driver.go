@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -25,16 +26,17 @@ import (
 // before they apply it, or apply a plan of their own. To change the order of the nodes, they should set Options.Policy:
 // if a caller only removes nodes from plans, the plans may never contain other nodes.
 //
-// A Driver is safe for concurrent use. Create it with [NewDriver].
+// A Driver is safe for concurrent use; the package documentation says what can wait. Create it with [NewDriver].
 type Driver struct {
-	cfg Config
+	cfg    Config
+	warned atomic.Bool // whether the Driver has logged that OtherPods is missing
 
-	mu          sync.Mutex // guards all fields below
+	// mu guards all fields below. Every event needs it, so loads, plans and all callbacks except Config.Now run without it.
+	mu          sync.Mutex
 	daemonSets  map[types.NamespacedName]*state
 	sharedLock  *syncLock                  // if not nil, all DaemonSets share it
 	sharedPods  *expectations.Expectations // if not nil, all DaemonSets share them
 	suspensions events.Suspensions
-	warned      bool // whether the Driver has logged that OtherPods is missing
 }
 
 // NewDriver returns a Driver, or an error if cfg is invalid.
@@ -124,15 +126,16 @@ func (d *Driver) Observe(ctx context.Context, key types.NamespacedName) (*Observ
 	if err := d.load(ctx, key, s); err != nil {
 		return nil, err
 	}
-	d.mu.Lock()
-	defer d.mu.Unlock()
+	defer d.hold(s)()
 	now := d.cfg.Now()
 	ds := s.planner.DaemonSet()
 	d.cfg.Backoff.Prune(now)
 	if err := d.postponed(s, now); err != nil {
 		return nil, err
 	}
-	if !d.cfg.Select(ds) {
+	var selected bool
+	d.unlocked(func() { selected = d.cfg.Select(ds) })
+	if !selected {
 		d.forget(key)
 		return nil, fmt.Errorf("clusterapi: DaemonSet %s: %w", key, ErrNotFound)
 	}
@@ -145,28 +148,19 @@ func (d *Driver) Observe(ctx context.Context, key types.NamespacedName) (*Observ
 
 // load reads everything that the plan of a DaemonSet depends on, unless events keep the planner up to date.
 func (d *Driver) load(ctx context.Context, key types.NamespacedName, s *state) error {
-	d.mu.Lock()
+	defer d.hold(s)()
 	d.suspensions.BeginSync(key)
 	if s.loaded {
-		d.mu.Unlock()
 		return nil
 	}
-	s.loading = d.cfg.Incremental
-	d.mu.Unlock()
-
 	var objects daemonset.Objects
 	err := d.call(ctx, func(ctx context.Context) (err error) {
-		objects, err = d.cfg.API.Observe(ctx, key)
+		d.unlocked(func() { objects, err = d.cfg.API.Observe(ctx, key) })
 		return err
 	})
 	if ds := objects.DaemonSet; err == nil && (ds == nil || keyOf(nil, ds) != key || ds.UID == "") {
 		err = fmt.Errorf("%w: Observe returned no DaemonSet with this name and a UID", ErrAdapter)
 	}
-
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	changes := s.changes
-	s.loading, s.changes = false, nil
 	switch {
 	case apierrors.IsNotFound(err):
 		d.forget(key)
@@ -177,44 +171,42 @@ func (d *Driver) load(ctx context.Context, key types.NamespacedName, s *state) e
 		d.forget(key)
 		return &PostponedError{Reason: "the DaemonSet was recreated", After: time.Millisecond}
 	}
+	s.uid = objects.DaemonSet.UID
+	d.unlocked(func() {
+		d.warnWithoutOtherPods(ctx, objects)
+		s.planner.Load(d.needed(objects))
+	})
 	s.loaded = d.cfg.Incremental
-	d.warnWithoutOtherPods(ctx, objects)
-	d.setObjects(s, objects)
-	for _, change := range changes {
-		change()
-	}
 	return nil
 }
 
 // warnWithoutOtherPods logs once that the adapter seems to read only the namespace of the DaemonSet.
 func (d *Driver) warnWithoutOtherPods(ctx context.Context, o daemonset.Objects) {
-	if d.warned || d.cfg.Options.Scheduling == nil || d.cfg.Options.Occupancy != nil || o.OtherPods != nil ||
-		slices.ContainsFunc(o.Pods, func(pod *corev1.Pod) bool { return pod != nil && pod.Namespace != o.DaemonSet.Namespace }) {
+	if d.cfg.Options.Scheduling == nil || d.cfg.Options.Occupancy != nil || o.OtherPods != nil ||
+		slices.ContainsFunc(o.Pods, func(pod *corev1.Pod) bool { return pod != nil && pod.Namespace != o.DaemonSet.Namespace }) ||
+		d.warned.Swap(true) {
 		return
 	}
-	d.warned = true
 	d.cfg.Logger.WarnContext(ctx, "Observe returned no OtherPods; without the pods of all namespaces, Options.Scheduling can bind pods to full nodes")
 }
 
-func (d *Driver) setObjects(s *state, objects daemonset.Objects) {
-	s.uid = objects.DaemonSet.UID
-	if !d.cfg.readsOtherPods() { // the planner need not keep the pods of other owners
-		objects.OtherPods = nil
-		objects.Pods = slices.DeleteFunc(slices.Clone(objects.Pods), func(pod *corev1.Pod) bool { return pod != nil && !mayOwn(s.uid, pod) })
+// needed returns the objects without the pods of other owners, unless plans depend on them.
+func (d *Driver) needed(o daemonset.Objects) daemonset.Objects {
+	if !d.cfg.readsOtherPods() {
+		o.OtherPods = nil
+		o.Pods = slices.DeleteFunc(slices.Clone(o.Pods), func(pod *corev1.Pod) bool { return pod != nil && !mayOwn(o.DaemonSet.UID, pod) })
 	}
-	s.planner.Load(objects)
+	return o
 }
 
 // Snapshot returns the input of the plan. Callers can pass it to [daemonset.Compute], for example to get
 // node reports, or to compute a plan with other options.
 func (o *Observation) Snapshot() daemonset.Snapshot {
-	o.driver.mu.Lock()
-	defer o.driver.mu.Unlock()
+	defer o.driver.hold(o.state)()
 	o.daemonSet = o.state.planner.DaemonSet()
-	return daemonset.Snapshot{
-		Objects: o.state.planner.Snapshot().Objects,
-		Backoff: o.memory.Backoff, Suspended: o.memory.Suspended, Now: o.memory.Now,
-	}
+	snapshot := daemonset.Snapshot{Backoff: o.memory.Backoff, Suspended: o.memory.Suspended, Now: o.memory.Now}
+	o.driver.unlocked(func() { snapshot.Objects = o.state.planner.Snapshot().Objects })
+	return snapshot
 }
 
 // DaemonSet returns the DaemonSet that the last plan or snapshot of the observation is for. Before the first one, it returns
@@ -249,24 +241,26 @@ func (d *Driver) PlanWithoutRecord(o *Observation) (daemonset.Plan, error) {
 }
 
 // planWith takes the options of the Driver with any value of NoRecord.
-func (d *Driver) planWith(o *Observation, options daemonset.Options) (daemonset.Plan, error) {
+func (d *Driver) planWith(o *Observation, options daemonset.Options) (plan daemonset.Plan, err error) {
 	if o.driver != d {
 		return daemonset.Plan{}, errOtherDriver
 	}
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if s := o.state; s.noRecord != options.NoRecord {
-		objects := s.planner.Snapshot().Objects
-		s.planner, s.noRecord = daemonset.NewPlanner(options), options.NoRecord
-		s.planner.Load(objects)
-	}
+	s := o.state
+	defer d.hold(s)()
 	// After an error or a panic, the next sync loads everything again.
-	loaded := o.state.loaded
-	o.state.loaded = false
-	o.daemonSet = o.state.planner.DaemonSet()
-	plan, err := o.state.planner.Plan(o.memory)
-	o.state.loaded = loaded && err == nil
-	o.state.reportRefusal(&plan)
+	loaded := s.loaded
+	s.loaded = false
+	o.daemonSet = s.planner.DaemonSet()
+	d.unlocked(func() {
+		if s.noRecord != options.NoRecord {
+			objects := s.planner.Snapshot().Objects
+			s.planner, s.noRecord = daemonset.NewPlanner(options), options.NoRecord
+			s.planner.Load(objects)
+		}
+		plan, err = s.planner.Plan(o.memory)
+	})
+	s.loaded = loaded && err == nil
+	s.reportRefusal(&plan)
 	return plan, err
 }
 

@@ -44,8 +44,7 @@ func (a *applier) createPods(ctx context.Context) {
 // other nodes changes with every sync, as in Kubernetes. A group of nodes with the same problem then does not delay
 // the healthy nodes behind it. orderCreates also forgets the names of pods that the cache shows.
 func (a *applier) orderCreates(creates []daemonset.PodCreate) []daemonset.PodCreate {
-	a.mu.Lock()
-	defer a.mu.Unlock()
+	defer a.hold(a.state)()
 	planner, names := a.state.planner, a.state.names
 	maps.DeleteFunc(names, func(node, pod string) bool {
 		return planner.Node(node) == nil || planner.Pod(types.NamespacedName{Namespace: a.key.Namespace, Name: pod}) != nil
@@ -89,8 +88,7 @@ func (a *applier) createPod(ctx context.Context, c daemonset.PodCreate) Write {
 	if !apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause) { // otherwise no pod is needed any more
 		w = w.after(err, apierrors.IsAlreadyExists(err)) // an earlier create took effect, or another pod has the name
 	}
-	a.mu.Lock()
-	defer a.mu.Unlock()
+	defer a.hold(a.state)()
 	a.state.pods.Created(object(daemonset.PodKind, w.Ref.Namespace, w.Ref.Name), w.Ref.UID)
 	if w.Outcome == AlreadyDone {
 		a.result.requeueWithin(takenNameDelay)
@@ -116,8 +114,7 @@ func (a *applier) nameTaken(w Write) bool {
 // With DeterministicNames, the name is empty while an old pod still has it. The deletion of that pod triggers the next
 // sync.
 func (a *applier) chooseName(c daemonset.PodCreate, hash string) string {
-	a.mu.Lock()
-	defer a.mu.Unlock()
+	defer a.hold(a.state)()
 	name, hashed := a.state.names[c.Node], []string{string(a.state.uid), c.Node, hash}
 	if a.cfg.DeterministicNames {
 		name = podName(a.key.Name, hashed...)

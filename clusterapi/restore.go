@@ -9,7 +9,9 @@ func restored[T any, P pointer[T]](prev, cur P) bool {
 }
 
 // reload makes the next sync load all objects again.
-func (s *state) reload() { s.update(func() { s.loaded = false }) }
+func (s *state) reload() { s.update(unload) }
+
+func unload(s *state) { s.loaded = false }
 
 // objectRestored stops waiting for the last write to a restored object, because the cache may never show it. The other
 // expectations stay: they can belong to writes after the restore.

@@ -3,6 +3,7 @@ package clusterapi
 import (
 	"cmp"
 	"fmt"
+	"sync"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -21,12 +22,15 @@ const (
 type state struct {
 	lock *syncLock
 
-	uid     types.UID // of the DaemonSet
-	planner *daemonset.Planner
-	loaded  bool     // whether events keep the planner up to date
-	loading bool     // whether the planner is being loaded
-	changes []func() // events that came while the planner was being loaded
+	uid types.UID // of the DaemonSet
 
+	holder  sync.Mutex     // locked by the step that holds the planner, before Driver.mu
+	held    bool           // whether a step holds the planner
+	changes []func(*state) // events that wait for this step
+
+	// A step uses these fields only after Driver.hold, and can then unlock Driver.mu. Events use them only through update.
+	planner  *daemonset.Planner
+	loaded   bool // whether events keep the planner up to date
 	noRecord bool // Options.NoRecord of the planner
 
 	objects expectations.Expectations  // all writes except creations and deletions of pods
@@ -91,6 +95,35 @@ func (d *Driver) end(s *state) {
 	s.lock.running = false
 }
 
+// hold locks Driver.mu, and reserves the planner for the caller. It waits only for other steps of the same DaemonSet.
+// The returned function applies the events that came in the meantime, and releases both.
+func (d *Driver) hold(s *state) (release func()) {
+	s.holder.Lock()
+	d.mu.Lock()
+	s.held = true
+	return func() {
+		defer s.holder.Unlock()
+		defer d.mu.Unlock()
+		defer func() { s.held, s.changes = false, nil }()
+		for s.loaded && len(s.changes) > 0 {
+			changes := s.changes
+			s.changes = nil
+			d.unlocked(func() {
+				for _, change := range changes {
+					change(s)
+				}
+			})
+		}
+	}
+}
+
+// unlocked runs slow work without Driver.mu, which the caller has locked. The fields of a held planner stay reserved.
+func (d *Driver) unlocked(work func()) {
+	d.mu.Unlock()
+	defer d.mu.Lock()
+	work()
+}
+
 // forget removes everything that the Driver remembers of a DaemonSet.
 func (d *Driver) forget(key types.NamespacedName) {
 	if s := d.daemonSets[key]; s != nil {
@@ -112,7 +145,7 @@ func (d *Driver) postponed(s *state, now time.Time) error {
 	if !stale {
 		o, stale = s.pods.Unsatisfied(now, func(pod expectations.Object) *metav1.ObjectMeta {
 			seen := s.cached(pod)
-			d.reloadIfDifferent(pod, seen)
+			d.reloadIfDifferent(s, pod, seen)
 			return seen
 		})
 	}
@@ -124,13 +157,18 @@ func (d *Driver) postponed(s *state, now time.Time) error {
 
 // reloadIfDifferent reloads the planners that have another version of a pod. A planner that was just loaded can be ahead of
 // the events. It then ends a shared expectation, which the other planners still need.
-func (d *Driver) reloadIfDifferent(pod expectations.Object, seen *metav1.ObjectMeta) {
+func (d *Driver) reloadIfDifferent(observed *state, pod expectations.Object, seen *metav1.ObjectMeta) {
 	if d.sharedPods == nil {
 		return
 	}
-	for _, s := range d.daemonSets {
+	compare := func(s *state) {
 		if known := s.cached(pod); known != seen && (known == nil || seen == nil || known.ResourceVersion != seen.ResourceVersion) {
-			s.reload()
+			s.loaded = false
+		}
+	}
+	for _, s := range d.daemonSets {
+		if s != observed {
+			s.update(compare)
 		}
 	}
 }
