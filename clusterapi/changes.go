@@ -60,57 +60,66 @@ func (d *Driver) podChanged(prev, cur *corev1.Pod) []types.NamespacedName {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	key := keyOf(prev, cur)
+	pod := object(daemonset.PodKind, key.Namespace, key.Name)
 	if cur == nil && d.sharedPods != nil {
-		d.sharedPods.Deleted(object(daemonset.PodKind, key.Namespace, key.Name), prev.UID)
+		d.sharedPods.Deleted(pod, prev.UID)
 	}
-	wentBack, all := restored(prev, cur), d.cfg.readsOtherPods()
+	wentBack, all, change := restored(prev, cur), d.cfg.readsOtherPods(), d.podChange(prev, cur)
 	for ds, s := range d.daemonSets {
 		if all || ds.Namespace == key.Namespace {
 			if wentBack {
-				s.objectRestored(object(daemonset.PodKind, key.Namespace, key.Name))
+				s.objectRestored(pod)
 			}
-			s.update(func(s *state) { d.updatePod(s, prev, cur) })
+			s.update(change)
 		}
 		if cur == nil {
-			s.pods.Deleted(object(daemonset.PodKind, key.Namespace, key.Name), prev.UID)
+			s.pods.Deleted(pod, prev.UID)
 		}
 	}
 	return d.suspensions.PodChanged(prev, cur)
 }
 
-func (d *Driver) updatePod(s *state, prev, cur *corev1.Pod) {
-	key := keyOf(prev, cur)
-	known, needed := s.planner.Pod(key), cur != nil && (d.cfg.readsOtherPods() || mayOwn(s.uid, cur))
-	switch {
-	case known == nil && !needed:
-	case !isNews(s, known, prev, cur):
-	case needed:
-		s.planner.PutPod(cur)
-	default:
-		s.planner.RemovePod(key)
+// podChange returns what the event of a pod does to each planner.
+func (d *Driver) podChange(prev, cur *corev1.Pod) func(*state) {
+	key, all := keyOf(prev, cur), d.cfg.readsOtherPods()
+	return func(s *state) {
+		known, needed := s.planner.Pod(key), cur != nil && (all || mayOwn(s.uid, cur))
+		switch {
+		case known == nil && !needed:
+		case !isNews(s, known, prev, cur):
+		case needed:
+			s.planner.PutPod(cur)
+		default:
+			s.planner.RemovePod(key)
+		}
 	}
 }
 
+// revisionChanged updates all planners in the namespace, because a revision of another owner can have a name that they need.
 func (d *Driver) revisionChanged(prev, cur *appsv1.ControllerRevision) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	key := keyOf(prev, cur)
+	key, wentBack := keyOf(prev, cur), restored(prev, cur)
+	change := func(s *state) {
+		switch {
+		case !isNews(s, s.planner.Revision(key), prev, cur):
+		case cur != nil:
+			s.planner.PutRevision(cur)
+		default:
+			s.planner.RemoveRevision(key)
+		}
+	}
 	for ds, s := range d.daemonSets {
 		if ds.Namespace != key.Namespace {
 			continue
 		}
-		if restored(prev, cur) {
+		if wentBack {
 			s.objectRestored(object(daemonset.RevisionKind, key.Namespace, key.Name))
 		}
 		if cur == nil {
 			s.objects.Deleted(object(daemonset.RevisionKind, key.Namespace, key.Name), prev.UID)
 		}
-		s.update(func(s *state) {
-			if isNews(s, s.planner.Revision(key), prev, cur) {
-				s.planner.RemoveRevision(key)
-				s.planner.PutRevision(cur) // does nothing for nil
-			}
-		})
+		s.update(change)
 	}
 }
 
@@ -128,16 +137,17 @@ func (d *Driver) nodeChanged(prev, cur *corev1.Node) []types.NamespacedName {
 		return suspended
 	}
 	name := keyOf(prev, cur).Name
+	change := func(s *state) {
+		switch {
+		case !isNews(s, s.planner.Node(name), prev, cur):
+		case cur != nil:
+			s.planner.PutNode(cur)
+		default:
+			s.planner.RemoveNode(name)
+		}
+	}
 	for _, s := range d.daemonSets {
-		s.update(func(s *state) {
-			switch {
-			case !isNews(s, s.planner.Node(name), prev, cur):
-			case cur != nil:
-				s.planner.PutNode(cur)
-			default:
-				s.planner.RemoveNode(name)
-			}
-		})
+		s.update(change)
 	}
 	return suspended
 }
