@@ -64,34 +64,34 @@ func (d *Driver) podChanged(prev, cur *corev1.Pod) []types.NamespacedName {
 	if cur == nil && d.sharedPods != nil {
 		d.sharedPods.Deleted(pod, prev.UID)
 	}
-	wentBack, all, change := restored(prev, cur), d.cfg.readsOtherPods(), d.podChange(prev, cur)
+	wentBack, all, before, after := restored(prev, cur), d.cfg.readsOtherPods(), d.readersOf(prev), d.readersOf(cur)
+	change := func(s *state) { s.updatePod(prev, cur, after.include(s.uid)) }
 	for ds, s := range d.daemonSets {
-		if all || ds.Namespace == key.Namespace {
-			if wentBack {
-				s.objectRestored(pod)
-			}
-			s.update(change)
-		}
 		if cur == nil {
 			s.pods.Deleted(pod, prev.UID)
+		}
+		if !all && ds.Namespace != key.Namespace {
+			continue
+		}
+		if wentBack {
+			s.objectRestored(pod)
+		}
+		if before.include(s.uid) || after.include(s.uid) {
+			s.update(change)
 		}
 	}
 	return d.suspensions.PodChanged(prev, cur)
 }
 
-// podChange returns what the event of a pod does to each planner.
-func (d *Driver) podChange(prev, cur *corev1.Pod) func(*state) {
-	key, all := keyOf(prev, cur), d.cfg.readsOtherPods()
-	return func(s *state) {
-		known, needed := s.planner.Pod(key), cur != nil && (all || mayOwn(s.uid, cur))
-		switch {
-		case known == nil && !needed:
-		case !isNews(s, known, prev, cur):
-		case needed:
-			s.planner.PutPod(cur)
-		default:
-			s.planner.RemovePod(key)
-		}
+func (s *state) updatePod(prev, cur *corev1.Pod, needed bool) {
+	key := keyOf(prev, cur)
+	switch known := s.planner.Pod(key); {
+	case known == nil && !needed:
+	case !isNews(s, known, prev, cur):
+	case needed:
+		s.planner.PutPod(cur)
+	default:
+		s.planner.RemovePod(key)
 	}
 }
 
@@ -152,11 +152,28 @@ func (d *Driver) nodeChanged(prev, cur *corev1.Node) []types.NamespacedName {
 	return suspended
 }
 
-// mayOwn reports whether the DaemonSet controls the pod, could adopt it, or pulls with it.
-func mayOwn(ds types.UID, pod *corev1.Pod) bool {
+// readers says which DaemonSets need a pod for their plans. The zero value means none.
+type readers struct {
+	all                  bool
+	controller, pullsFor types.UID
+}
+
+// readersOf returns the DaemonSets that control the pod, could adopt it, pull with it, or count what it uses. The pod can be nil.
+func (d *Driver) readersOf(pod *corev1.Pod) readers {
+	if pod == nil {
+		return readers{}
+	}
 	controller := metav1.GetControllerOfNoCopy(pod)
+	if controller == nil || d.cfg.readsOtherPods() {
+		return readers{all: true}
+	}
 	pullsFor, _ := daemonset.PullFor(pod)
-	return controller == nil || controller.UID == ds || pullsFor.UID == ds
+	return readers{controller: controller.UID, pullsFor: pullsFor.UID}
+}
+
+// include reports whether a DaemonSet can be among the readers. Its UID is empty until its first load has read it.
+func (r readers) include(ds types.UID) bool {
+	return r.all || ds == "" || ds == r.controller || ds == r.pullsFor
 }
 
 // pointer is a pointer to a Kubernetes object of type T, which can be nil.

@@ -194,7 +194,7 @@ func (d *Driver) warnWithoutOtherPods(ctx context.Context, o daemonset.Objects) 
 func (d *Driver) needed(o daemonset.Objects) daemonset.Objects {
 	if !d.cfg.readsOtherPods() {
 		o.OtherPods = nil
-		o.Pods = slices.DeleteFunc(slices.Clone(o.Pods), func(pod *corev1.Pod) bool { return pod != nil && !mayOwn(o.DaemonSet.UID, pod) })
+		o.Pods = slices.DeleteFunc(slices.Clone(o.Pods), func(pod *corev1.Pod) bool { return pod != nil && !d.readersOf(pod).include(o.DaemonSet.UID) })
 	}
 	return o
 }

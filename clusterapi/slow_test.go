@@ -20,6 +20,7 @@ import (
 	"github.com/daemonplan/daemonplan/clusterapi"
 	"github.com/daemonplan/daemonplan/clusterapi/fake"
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/internal/ptr"
 	"github.com/daemonplan/daemonplan/placement/fit"
 	"github.com/daemonplan/daemonplan/rollout"
 )
@@ -275,4 +276,30 @@ func TestParallelSteps(t *testing.T) {
 	done.Store(true)
 	readers.Wait()
 	w.requireVersion("v2", 5)
+}
+
+// TestPodsDuringSlowSync changes the controller of pods. The events of pods that the DaemonSet never owns must not fill its queue.
+func TestPodsDuringSlowSync(t *testing.T) {
+	for step, foreignEvents := range map[string]int{"load": 1, "plan": 5000} {
+		var api trappedAPI
+		p := map[string]*trap{"load": &api.trap, "plan": {}}[step]
+		w := newTestCluster(t, 1, allPodEvents, api.wrap, p.inCustomizePod, func(c *clusterapi.Config) { c.DryRun = true })
+		w.deliver()
+		pod := func(name string, owner types.UID) *corev1.Pod {
+			pod := otherPod(name, 0)
+			pod.Namespace, pod.OwnerReferences = agent.Namespace, []metav1.OwnerReference{{UID: owner, Controller: ptr.To(true)}}
+			return pod
+		}
+		finish := p.block(t, func() { w.syncOrFail(agent) })
+		for range foreignEvents {
+			w.handlers.Pod(nil, pod("foreign", "other"))
+		}
+		own := w.daemonSet().UID
+		w.handlers.Pod(nil, pod("kept", own))
+		w.handlers.Pod(nil, pod("taken", own))
+		w.handlers.Pod(pod("taken", own), pod("taken", "other"))
+		finish()
+		require.Equal(t, []*corev1.Pod{pod("kept", own)}, w.snapshot().Pods, step)
+		require.EqualValues(t, 1, api.loads.Load(), step)
+	}
 }
