@@ -17,6 +17,8 @@ type Store struct {
 
 	mu      sync.Mutex
 	entries map[types.UID]map[Key]Entry
+	// No failure is outside this period, so Prune rarely needs to visit the entries.
+	first, last time.Time
 }
 
 // Record adds a failure and returns the new entry.
@@ -63,12 +65,18 @@ func (s *Store) Restore(entries Entries) {
 func (s *Store) Prune(now time.Time) int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if !s.Policy.Expired(Entry{Since: s.first}, now) && !s.Policy.Expired(Entry{Since: s.last}, now) {
+		return 0
+	}
+	s.first, s.last = now, now
 	pruned := 0
 	for owner, entries := range s.entries {
 		for k, e := range entries {
 			if s.Policy.Expired(e, now) {
 				delete(entries, k)
 				pruned++
+			} else {
+				s.extendPeriod(e.Since)
 			}
 		}
 		if len(entries) == 0 {
@@ -93,6 +101,16 @@ func (s *Store) put(e Entry) {
 		s.entries[e.Key.Owner] = map[Key]Entry{}
 	}
 	s.entries[e.Key.Owner][e.Key] = e
+	s.extendPeriod(e.Since)
+}
+
+func (s *Store) extendPeriod(t time.Time) {
+	if t.Before(s.first) {
+		s.first = t
+	}
+	if t.After(s.last) {
+		s.last = t
+	}
 }
 
 func appendAll(entries Entries, of map[Key]Entry) Entries {
