@@ -61,8 +61,11 @@ func (l *lists) move(n *node, before *outcome) {
 // appendKeys appends the keys of the queues to which a node belongs. Only the rules of Kubernetes v1.12 can give it several.
 func appendKeys(keys []queueKey, u *rollout.NodeUpdate) []queueKey {
 	for ; u != nil; u = u.More {
-		if u.Step > rollout.StepWait && !slices.Contains(keys, queueKeyOf(u)) {
-			keys = append(keys, queueKeyOf(u))
+		if u.Step <= rollout.StepWait {
+			continue
+		}
+		if key := queueKeyOf(u); !slices.Contains(keys, key) {
+			keys = append(keys, key)
 		}
 	}
 	return keys
@@ -70,16 +73,25 @@ func appendKeys(keys []queueKey, u *rollout.NodeUpdate) []queueKey {
 
 func (l *lists) toggleIn(keys []queueKey, n *node) {
 	for _, key := range keys {
-		i, found := slices.BinarySearchFunc(l.queues, key, func(q queue, key queueKey) int {
-			return cmp.Or(cmp.Compare(q.key.rank, key.rank), strings.Compare(q.key.group, key.group), cmp.Compare(q.key.limit, key.limit))
-		})
-		if !found {
-			l.queues = slices.Insert(l.queues, i, queue{key: key})
-		}
+		i := l.find(key)
 		if l.queues[i].nodes.toggle(n); len(l.queues[i].nodes) == 0 {
 			l.queues = slices.Delete(l.queues, i, i+1)
 		}
 	}
+}
+
+// find returns the index of a queue. It adds the queue if there is none.
+func (l *lists) find(key queueKey) int {
+	if last := len(l.queues) - 1; last >= 0 && l.queues[last].key == key { // usually true
+		return last
+	}
+	i, found := slices.BinarySearchFunc(l.queues, key, func(q queue, key queueKey) int {
+		return cmp.Or(cmp.Compare(q.key.rank, key.rank), strings.Compare(q.key.group, key.group), cmp.Compare(q.key.limit, key.limit))
+	})
+	if !found {
+		l.queues = slices.Insert(l.queues, i, queue{key: key})
+	}
+	return i
 }
 
 // nodeSet is a set of nodes in order of name.

@@ -68,7 +68,7 @@ func (a *attempt) newRecord(last *rollout.Record) rollout.Record {
 	}
 	r.Opened = a.findStart(&r)
 	if a.canRecord() { // otherwise each plan would begin the attempt again, and excuse the nodes that are down
-		r.Started, r.Sick = r.Opened, a.withFullNodes(r.Sick, a.readStable(r.Stable).matcher)
+		r.Started, r.Sick = r.Opened, a.withFullNodes(r.Sick, r.Stable)
 	}
 	return r
 }

@@ -13,10 +13,17 @@ import (
 // This file finds what the first record of an attempt contains.
 
 // withFullNodes adds the nodes that have no stable pod because none fits. Package rollout finds all other sick nodes by their pods.
-func (a *attempt) withFullNodes(sick []rollout.Digest, stable *placement.Matcher) []rollout.Digest {
+func (a *attempt) withFullNodes(sick []rollout.Digest, stableHash string) []rollout.Digest {
+	isFull := func(n *node) bool {
+		return len(n.pods) == 0 && n.decision == placement.Suspend && rollout.Outage(n.obj) == nil
+	}
+	if !slices.ContainsFunc(a.nodes, isFull) {
+		return sick
+	}
 	sick = slices.Clone(sick)
+	stable := a.readStable(stableHash).matcher
 	for _, n := range a.nodes {
-		if len(n.pods) == 0 && n.decision == placement.Suspend && rollout.Outage(n.obj) == nil && (stable == nil || stable.Decide(n.obj).ShouldRun()) {
+		if isFull(n) && (stable == nil || stable.Decide(n.obj).ShouldRun()) {
 			sick = append(sick, rollout.DigestOf(n.name))
 		}
 	}

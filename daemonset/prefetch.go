@@ -32,33 +32,58 @@ func prefetch(pods []*corev1.Pod) {
 	runtime.KeepAlive(sum) // otherwise the compiler removes the reads
 }
 
-// prefetchStatus does the same for the evaluation of nodes, which reads the conditions. Only a policy reads the node, and the containers.
-func prefetchStatus(nodes []*node, forPolicy bool) { //nolint:revive // the loops are the same
+// prefetchPods does the same for readPods.
+func prefetchPods(nodes []*node) {
 	sum := 0
 	for _, n := range nodes {
 		for i := range n.pods {
 			pod := n.pods[i].obj
-			sum += len(pod.Name) + len(pod.Annotations) + len(pod.Status.Conditions) + len(pod.Status.ContainerStatuses)
+			sum += firstByte(n.name) + len(pod.Name) + len(pod.Annotations) + len(pod.Status.Conditions)
 		}
-		if forPolicy && n.obj != nil {
+	}
+	for _, n := range nodes {
+		for i := range n.pods {
+			for j, conditions := 0, n.pods[i].obj.Status.Conditions; j < len(conditions); j++ {
+				sum += len(conditions[j].Type)
+			}
+		}
+	}
+	runtime.KeepAlive(sum)
+}
+
+// prefetchStatuses does the same for a rollout policy, which also reads the nodes and the containers.
+func prefetchStatuses(nodes []*node) {
+	sum := 0
+	for _, n := range nodes {
+		for i := range n.pods {
+			sum += len(n.pods[i].obj.Status.InitContainerStatuses) + len(n.pods[i].obj.Status.ContainerStatuses)
+		}
+		if n.obj != nil {
 			sum += len(n.obj.Status.Conditions) + n.obj.CreationTimestamp.Nanosecond()
 		}
 	}
 	for _, n := range nodes {
 		for i := range n.pods {
-			status := &n.pods[i].obj.Status
-			for j := range status.Conditions {
-				sum += len(status.Conditions[j].Type)
-			}
-			for j := 0; forPolicy && j < len(status.ContainerStatuses); j++ {
-				sum += int(status.ContainerStatuses[j].RestartCount) + toInt(status.ContainerStatuses[j].State.Waiting != nil)
+			for j, containers := 0, n.pods[i].obj.Status.ContainerStatuses; j < len(containers); j++ {
+				sum += int(containers[j].RestartCount) + toInt(containers[j].State.Waiting != nil)
 			}
 		}
-		for j := 0; forPolicy && n.obj != nil && j < len(n.obj.Status.Conditions); j++ {
+		for j := 0; n.obj != nil && j < len(n.obj.Status.Conditions); j++ {
 			sum += len(n.obj.Status.Conditions[j].Type)
 		}
 	}
 	runtime.KeepAlive(sum)
+}
+
+// prefetchNodes reads what the evaluation of the next nodes needs.
+func (e *evaluator) prefetchNodes(nodes []*node) {
+	if len(nodes) < prefetchSize {
+		return
+	}
+	prefetchPods(nodes[:prefetchSize])
+	if e.rollout.Attempt != nil {
+		prefetchStatuses(nodes[:prefetchSize])
+	}
 }
 
 func firstByte(s string) int {

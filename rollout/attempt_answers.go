@@ -15,7 +15,8 @@ type answers struct {
 
 // applyAttempt changes what a node needs to what the attempt allows there. The result contains the terms of the policy already.
 func (in *Input) applyAttempt(n *Node, u *NodeUpdate, result *policyResult) {
-	s := weighed{observed: in.observe(n, &result.terms)}
+	var s weighed
+	s.observe(in, n, &result.terms)
 	s.evidence, s.why = s.weigh()
 	s.skipped = s.whySkipped()
 	s.part = s.findPart()

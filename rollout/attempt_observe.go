@@ -44,9 +44,10 @@ type observed struct {
 	recheck time.Time // the next time at which hasCome has another result; zero means never
 }
 
-func (in *Input) observe(n *Node, terms *Terms) observed {
+func (s *observed) observe(in *Input, n *Node, terms *Terms) {
 	a := in.Attempt
-	s := observed{Node: n, now: in.Now, desired: in.Desired, terms: terms, attempt: a, stage: a.openStage(), onTrial: a.onTrial()}
+	*s = observed{Node: n, now: in.Now, desired: in.Desired, terms: terms, attempt: a, stage: a.openStage()}
+	s.onTrial = s.stage != nil || a.onTrial()
 	for i := range n.Pods {
 		switch p := &n.Pods[i]; {
 		case p.Terminating:
@@ -64,7 +65,6 @@ func (in *Input) observe(n *Node, terms *Terms) observed {
 
 	s.oldBroken, s.newBroken = s.isBroken(s.outdated) || s.oldPodFlaps(), s.isBroken(s.updated)
 	s.sick, s.overdue, s.pull = s.isSick(), s.whyOverdue(), s.findPullProblem()
-	return s
 }
 
 // verdict is the result of the analysis of an updated pod.

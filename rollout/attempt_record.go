@@ -172,6 +172,10 @@ func sortedSet(list []Digest) []Digest {
 }
 
 func inSet(set []Digest, d Digest) bool {
+	return len(set) > 0 && search(set, d) // most sets are empty, and the compiler inlines this test
+}
+
+func search(set []Digest, d Digest) bool {
 	_, found := slices.BinarySearch(set, d)
 	return found
 }

@@ -96,30 +96,38 @@ type Progress struct {
 // Two different gates make the result invalid. Two different approvals, failure limits or values of Tolerate give a [Rules.Warning].
 func All(policies ...Policy) Policy {
 	rules, ignoresRecord := Rules{}, true
+	var nodes []func(*corev1.Node, []Pod, time.Time) Terms
 	for i := range policies {
 		p := &policies[i]
-		rules, ignoresRecord = rules.and(&p.Rules), ignoresRecord && (p.Node == nil || p.IgnoresRecord)
+		if rules = rules.and(&p.Rules); p.Node != nil {
+			nodes, ignoresRecord = append(nodes, p.Node), ignoresRecord && p.IgnoresRecord
+		}
 	}
 	return Policy{
-		Rules: rules, IgnoresRecord: ignoresRecord,
-		Node: func(node *corev1.Node, pods []Pod, now time.Time) Terms {
-			var all Terms
-			for i := range policies {
-				if p := &policies[i]; p.Node != nil {
-					all = all.and(p.Node(node, pods, now))
-				}
-			}
-			return all
-		},
+		Rules: rules, IgnoresRecord: ignoresRecord, Node: allTerms(nodes),
 		Update: func(p Progress, now time.Time) Pace {
 			var all Pace
-			for _, policy := range policies {
-				if policy.Update != nil {
-					all = all.and(policy.Update(p, now))
+			for i := range policies {
+				if update := policies[i].Update; update != nil {
+					all = all.and(update(p, now))
 				}
 			}
 			return all
 		},
+	}
+}
+
+func allTerms(functions []func(*corev1.Node, []Pod, time.Time) Terms) func(*corev1.Node, []Pod, time.Time) Terms {
+	if len(functions) == 1 {
+		return functions[0]
+	}
+	return func(node *corev1.Node, pods []Pod, now time.Time) (all Terms) {
+		for _, f := range functions {
+			if terms := f(node, pods, now); terms != (Terms{}) {
+				all = all.and(terms)
+			}
+		}
+		return all
 	}
 }
 

@@ -56,7 +56,8 @@ func (t *Totals) count(u *NodeUpdate, by int) {
 
 // bucketOf returns the bucket of a node.
 func (t *Totals) bucketOf(u *NodeUpdate) *bucket {
-	rank, group := u.Terms().Rank, u.Terms().Group
+	terms := &u.result().terms
+	rank, group := terms.Rank, terms.Group
 	if len(t.buckets) > 0 && t.buckets[0].rank == rank && t.buckets[0].group == group { // always true without a policy
 		return t.buckets[0]
 	}
