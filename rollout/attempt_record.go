@@ -126,17 +126,18 @@ func (r *Record) Equal(o *Record) bool { //nolint:cyclop // one list of fields, 
 	sameWait := func(a, b PullWait) bool {
 		return a.Since.Equal(b.Since) && a.Rejection == b.Rejection && a.Delayed == b.Delayed
 	}
+	sameReason := func(a, b Reason) bool { return a == b }
 	return r.Version == o.Version && r.Attempt == o.Attempt && r.Started.Equal(o.Started) &&
 		r.Stable == o.Stable && r.Previous == o.Previous &&
 		slices.Equal(r.Rejected, o.Rejected) && r.Orders == o.Orders && r.Retried == o.Retried &&
 		r.Undone == o.Undone && slices.Equal(r.UndoneOn, o.UndoneOn) &&
 		r.Stages == o.Stages && r.Passed == o.Passed && r.Opened.Equal(o.Opened) &&
 		sameSet(r.Chosen, o.Chosen) && sameSet(r.Failed, o.Failed) && sameSet(r.Early, o.Early) && sameSet(r.PodRemoved, o.PodRemoved) &&
-		maps.EqualFunc(r.Pools, o.Pools, sameSet) && sameSet(r.Baked, o.Baked) && maps.Equal(r.Failures, o.Failures) &&
+		sameMap(r.Pools, o.Pools, sameSet) && sameSet(r.Baked, o.Baked) && sameMap(r.Failures, o.Failures, sameReason) &&
 		sameSet(r.Sick, o.Sick) && sameSet(r.Suspects, o.Suspects) && sameSet(r.Tolerated, o.Tolerated) &&
-		slices.EqualFunc(r.Outages, o.Outages, time.Time.Equal) && maps.EqualFunc(r.Unsteady, o.Unsteady, time.Time.Equal) &&
-		maps.EqualFunc(r.Awaited, o.Awaited, time.Time.Equal) && r.LastAwaited.Equal(o.LastAwaited) &&
-		maps.EqualFunc(r.PullWaits, o.PullWaits, sameWait) && r.SkipPulls == o.SkipPulls && r.Promoted == o.Promoted &&
+		slices.EqualFunc(r.Outages, o.Outages, time.Time.Equal) && sameMap(r.Unsteady, o.Unsteady, time.Time.Equal) &&
+		sameMap(r.Awaited, o.Awaited, time.Time.Equal) && r.LastAwaited.Equal(o.LastAwaited) &&
+		sameMap(r.PullWaits, o.PullWaits, sameWait) && r.SkipPulls == o.SkipPulls && r.Promoted == o.Promoted &&
 		r.StaleApproval == o.StaleApproval && r.KeepStable == o.KeepStable
 }
 
@@ -183,4 +184,9 @@ func search(set []Digest, d Digest) bool {
 // sameSet does not read two sets that share their memory, as those of a record and its copy do.
 func sameSet(a, b []Digest) bool {
 	return len(a) == len(b) && (len(a) == 0 || &a[0] == &b[0] || slices.Equal(a, b))
+}
+
+// sameMap is faster than maps.EqualFunc for empty maps.
+func sameMap[K comparable, V any](a, b map[K]V, same func(V, V) bool) bool {
+	return len(a)+len(b) == 0 || maps.EqualFunc(a, b, same)
 }

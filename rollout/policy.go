@@ -23,8 +23,9 @@ type Policy struct {
 	Update func(p Progress, now time.Time) Pace
 	// Rules contains the stages and everything else that needs the record. The functions apply in addition.
 	Rules Rules
-	// IgnoresRecord promises that Node reads Attempt.Record only through the methods of Attempt. A caller can then keep the terms
-	// while the record lists other nodes, which makes large updates much faster. All ready-made policies set it.
+	// IgnoresRecord promises that Node does not read Attempt.Record, except through the methods of Attempt. Without the promise,
+	// each change of the record evaluates all nodes again, which makes the simulation of a large update slow. The ready-made
+	// policies set it. If you replace their Node by a function that reads the record, clear it.
 	IgnoresRecord bool
 }
 

@@ -8,5 +8,6 @@
 // A simulation repeats three steps. It runs the tasks of the scheduler and the kubelets that are due (tasks.go, room.go), with the
 // faults of the model (pod_faults.go, node_changes.go). It syncs (run.go, apply.go). Then it advances the clock to the next task.
 // Update methods are in pull.go and patch.go, and the gate program and the analysis in programs.go.
-// [Audit] checks the plan of each sync (audit.go).
+// [Audit] checks the plan of each sync (audit.go). It reads each node as a view (audit_node.go), and keeps counts of
+// the views up to date (audit_facts.go, audit_census.go), so that a sync takes no longer in a large cluster.
 package simulate
