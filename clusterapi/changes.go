@@ -25,7 +25,7 @@ func (s *state) update(change func(*state)) {
 	case len(s.changes) < maxChanges:
 		s.changes = append(s.changes, change)
 	default:
-		s.changes[maxChanges-1] = unload
+		s.changes[maxChanges-1], s.lostEvents = unload, true
 	}
 }
 

@@ -14,10 +14,10 @@
 //
 // # Concurrency
 //
-// A slow sync does not delay other DaemonSets, as long as the Runner has a free worker. An EventMapper never waits for a sync.
-// Events that come during a load or a plan are applied after it, in their order. After several thousand of them, the next sync
-// loads all objects instead. The functions in [Config] can run in parallel for different DaemonSets. [EventMapper.DaemonSet] also calls
-// Config.Select and Options.Policy, so these two must return soon.
+// Without Options.Scheduling, a slow sync does not delay other DaemonSets, as long as the Runner has a free worker.
+// An EventMapper never waits for a sync. Events that come during a load or a plan are applied after it, in their order. After
+// several thousand of them, the next sync loads all objects instead. The functions in [Config] can run in parallel for different
+// DaemonSets. [EventMapper.DaemonSet] also calls Config.Select and Options.Policy, so these two must return soon.
 //
 // With Options.Scheduling, two DaemonSets must not take the same free resources. Their plans still run in parallel, but while
 // one DaemonSet is observed or its plan is applied, the syncs of the others are postponed. A plan is also made again if another

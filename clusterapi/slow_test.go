@@ -197,7 +197,8 @@ func TestEventsDuringSlowSync(t *testing.T) {
 				p := map[string]*trap{"load": &api.trap, "plan": {}}[step]
 				w := newTestCluster(t, 2, allPodEvents, api.wrap, p.inCustomizePod, func(c *clusterapi.Config) { c.DryRun = true })
 				w.deliver()
-				finish := p.block(t, func() { w.syncOrFail(agent) })
+				var result clusterapi.Result
+				finish := p.block(t, func() { result = w.syncOrFail(agent) })
 				require.NoError(t, fake.Delete[*corev1.Node](w.cluster, types.NamespacedName{Name: nodeName(0)}, metav1.DeleteOptions{}))
 				w.addNode(0)
 				w.addNode(2)
@@ -215,6 +216,7 @@ func TestEventsDuringSlowSync(t *testing.T) {
 				require.NoError(t, err)
 				w.deliver()
 				finish()
+				require.Equal(t, step == "load" && loads == 2, result.Postponed != nil, "no plan is made of objects that lack events")
 
 				got := w.snapshot()
 				require.Equal(t, fake.List[*corev1.Node](w.cluster, ""), got.Nodes)

@@ -24,9 +24,10 @@ type state struct {
 
 	uid types.UID // of the DaemonSet
 
-	holder  sync.Mutex     // locked by the step that holds the planner, before Driver.mu
-	held    bool           // whether a step holds the planner
-	changes []func(*state) // events that wait for this step
+	holder     sync.Mutex     // locked by the step that holds the planner, before Driver.mu
+	held       bool           // whether a step holds the planner
+	changes    []func(*state) // events that wait for this step
+	lostEvents bool           // whether changes was full since the last load began
 
 	// A step uses these fields only after Driver.hold, and can then unlock Driver.mu. Events use them only through update.
 	planner  *daemonset.Planner
@@ -137,6 +138,9 @@ func (d *Driver) forget(key types.NamespacedName) {
 // the writes of the Driver. A changed DaemonSet ends the requested delay.
 // It can also reload the planners of other DaemonSets; see reloadIfDifferent.
 func (d *Driver) postponed(s *state, now time.Time) error {
+	if s.lostEvents && d.cfg.Incremental { // they have ended expectations, although the planner does not show the writes
+		return &PostponedError{Reason: "too many events came during the load", After: time.Millisecond}
+	}
 	wait := s.retryAt.Sub(now)
 	if wait > 0 && wait <= maxRetryAfter && s.planner.DaemonSet().Generation == s.retryGeneration {
 		return &PostponedError{Reason: "the API server requested a delay", After: wait}

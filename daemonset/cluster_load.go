@@ -13,7 +13,7 @@ import (
 )
 
 // load replaces everything in the cluster. A caller that needs no node reports can pass the nodes by name, and must keep them up to date.
-func (c *cluster) load(o Objects, existing map[string]*corev1.Node) error {
+func (c *cluster) load(o Objects, allNodes map[string]*corev1.Node) error {
 	*c = newCluster(c.options)
 	c.strategy = kubernetes{c}
 	c.rollout = rollout.Input{EmulatedVersion: c.options.EmulatedVersion, ReplaceInPlace: c.options.Surge == SurgeOrReplace}
@@ -31,8 +31,8 @@ func (c *cluster) load(o Objects, existing map[string]*corev1.Node) error {
 	c.revision, c.hashes = c.history.current, c.history.hashes()
 	c.template = c.ds.podTemplate(c.revision, c.options.Placement)
 	c.readPolicy()
-	if existing != nil && c.options.Scheduling == nil && !c.rollout.Policy.Rules.KeepStable { // otherwise the matcher does not decide alone
-		c.existing = existing
+	if allNodes != nil && c.options.Scheduling == nil && !c.rollout.Policy.Rules.KeepStable { // otherwise the matcher does not decide alone
+		c.allNodes = allNodes
 		o.Nodes = slices.DeleteFunc(slices.Clone(o.Nodes), c.omits)
 	}
 	if err := c.loadNodes(o.Nodes); err != nil {

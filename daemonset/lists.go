@@ -22,7 +22,7 @@ type queue struct {
 	nodes nodeSet
 }
 
-// queueKey is that for which rollout.Totals allows a number of steps.
+// queueKey identifies the nodes that share one number of allowed steps in rollout.Totals.
 type queueKey struct {
 	rank  int
 	group string
@@ -41,20 +41,23 @@ func (k queueKey) contains(u *rollout.NodeUpdate) bool {
 // move puts a node into the lists for its new outcome.
 func (l *lists) move(n *node, before *outcome) {
 	after := &n.outcome
-	if after.changesPods() != before.changesPods() {
-		l.managed.toggle(n)
-	}
-	if after.podOnMissing != before.podOnMissing {
-		l.podOnMissing.toggle(n)
-	}
-	if after.lacksPod != before.lacksPod {
-		l.lacksPod.toggle(n)
-	}
+	l.managed.change(n, before.changesPods(), after.changesPods())
+	l.podOnMissing.change(n, before.podOnMissing, after.podOnMissing)
+	l.lacksPod.change(n, before.lacksPod, after.lacksPod)
 	var oldBuffer, newBuffer [1]queueKey
 	oldKeys, newKeys := appendKeys(oldBuffer[:0], &before.update), appendKeys(newBuffer[:0], &after.update)
-	if !slices.Equal(oldKeys, newKeys) {
-		l.toggleIn(oldKeys, n)
-		l.toggleIn(newKeys, n)
+	if slices.Equal(oldKeys, newKeys) {
+		return
+	}
+	for _, key := range oldKeys {
+		i := l.queueFor(key)
+		if l.queues[i].nodes.remove(n); len(l.queues[i].nodes) == 0 {
+			l.queues = slices.Delete(l.queues, i, i+1)
+		}
+	}
+	for _, key := range newKeys {
+		i := l.queueFor(key)
+		l.queues[i].nodes.add(n)
 	}
 }
 
@@ -71,17 +74,8 @@ func appendKeys(keys []queueKey, u *rollout.NodeUpdate) []queueKey {
 	return keys
 }
 
-func (l *lists) toggleIn(keys []queueKey, n *node) {
-	for _, key := range keys {
-		i := l.find(key)
-		if l.queues[i].nodes.toggle(n); len(l.queues[i].nodes) == 0 {
-			l.queues = slices.Delete(l.queues, i, i+1)
-		}
-	}
-}
-
-// find returns the index of a queue. It adds the queue if there is none.
-func (l *lists) find(key queueKey) int {
+// queueFor returns the index of a queue. It adds the queue if there is none.
+func (l *lists) queueFor(key queueKey) int {
 	if last := len(l.queues) - 1; last >= 0 && l.queues[last].key == key { // usually true
 		return last
 	}
@@ -94,22 +88,34 @@ func (l *lists) find(key queueKey) int {
 	return i
 }
 
-// nodeSet is a set of nodes in order of name.
+// nodeSet is a set of nodes in order of name. Changes in that order are fastest.
 type nodeSet []*node
 
-// toggle adds a node, or removes it if the set contains it. That is fastest in order of name.
-func (s *nodeSet) toggle(n *node) {
-	switch set := *s; {
-	case len(set) == 0 || set[len(set)-1].name < n.name:
-		*s = append(set, n)
-	case set[0] == n:
+// add adds a node that the set lacks.
+func (s *nodeSet) add(n *node) {
+	i := len(*s)
+	if i > 0 && n.name < (*s)[i-1].name {
+		i, _ = slices.BinarySearchFunc(*s, n, compareNodes)
+	}
+	*s = slices.Insert(*s, i, n)
+}
+
+// remove removes a node that the set contains.
+func (s *nodeSet) remove(n *node) {
+	if set := *s; set[0] == n {
 		set[0], *s = nil, set[1:]
-	default:
-		if i, found := slices.BinarySearchFunc(set, n, compareNodes); found {
-			*s = slices.Delete(set, i, i+1)
-		} else {
-			*s = slices.Insert(set, i, n)
-		}
+		return
+	}
+	i, _ := slices.BinarySearchFunc(*s, n, compareNodes)
+	*s = slices.Delete(*s, i, i+1)
+}
+
+// change adds or removes a node if it was a member and no longer is, or the reverse.
+func (s *nodeSet) change(n *node, was, is bool) { //nolint:revive // facts about the node
+	if is && !was {
+		s.add(n)
+	} else if was && !is {
+		s.remove(n)
 	}
 }
 

@@ -19,7 +19,8 @@ import (
 
 // TestPlannerRevisions lets a revision appear, change and disappear. Each of these changes affects the plan.
 func TestPlannerRevisions(t *testing.T) {
-	_, begins, recorded := benchPolicies()[0].states(t, 5)
+	states := benchPolicies()[0].states(t, 5)
+	begins, recorded := states.begins, states.recorded
 	own := recorded.Snapshot.Objects.Revisions[len(recorded.Snapshot.Objects.Revisions)-1]
 	disown := func(r *appsv1.ControllerRevision) { r.OwnerReferences[0].UID = "other" }
 	spoil := func(r *appsv1.ControllerRevision) { r.Data.Raw = []byte("{}") }
@@ -55,7 +56,7 @@ func TestPlannerRevisions(t *testing.T) {
 
 // TestPlannerWritesNewestRevision checks that the next write of the record is based on the last version of the revision.
 func TestPlannerWritesNewestRevision(t *testing.T) {
-	_, _, c := benchPolicies()[0].states(t, 5)
+	c := benchPolicies()[0].states(t, 5).recorded
 	p := newLoadedPlanner(t, c)
 	for i, change := range revisionChanges(t, c.Snapshot)[1:] {
 		for j := range 2 { // the second time, the record stays

@@ -30,9 +30,11 @@ func benchPolicies() []benchPolicy {
 	}
 }
 
-// states returns a cluster with the policy and shuffled objects: when it is complete, when it has just got a new template, and
-// when the record of that update is stored.
-func (bp benchPolicy) states(tb testing.TB, nodes int) (complete, begins, recorded gen.Case) {
+// policyStates contains a cluster when it is complete, when it has just got a new template, and when the record of that update is stored.
+type policyStates struct{ complete, begins, recorded gen.Case }
+
+// states returns a cluster with the policy and shuffled objects.
+func (bp benchPolicy) states(tb testing.TB, nodes int) policyStates {
 	tb.Helper()
 	spec, err := policy.Parse([]byte(bp.text))
 	require.NoError(tb, err)
@@ -44,7 +46,7 @@ func (bp benchPolicy) states(tb testing.TB, nodes int) (complete, begins, record
 	c.Options.Policy = policy.ForAll(p)
 	c.Snapshot = withRecord(c.Snapshot, c.Options)
 
-	begins = c
+	begins := c
 	ds := c.Snapshot.Objects.DaemonSet.DeepCopy()
 	ds.Spec.Template.Spec.Containers[0].Image += "-next"
 	delete(ds.Annotations, appsv1.DeprecatedTemplateGeneration)
@@ -54,9 +56,9 @@ func (bp benchPolicy) states(tb testing.TB, nodes int) (complete, begins, record
 	require.Equal(tb, rollout.Phase(rollout.CanaryIncomplete), plan.Rollout.Phase)
 	require.Len(tb, plan.Deletes, 1)
 
-	recorded = begins
+	recorded := begins
 	recorded.Snapshot.Objects.Revisions = append(slices.Clone(c.Snapshot.Objects.Revisions), plan.Revisions[0].Revision)
-	return c, begins, withStatus(recorded)
+	return policyStates{c, begins, withStatus(recorded)}
 }
 
 // addKubeletStatus adds the parts of the status that only a policy reads.
@@ -64,7 +66,9 @@ func addKubeletStatus(s daemonset.Snapshot) {
 	since := metav1.NewTime(s.Now.Add(-24 * time.Hour))
 	for _, node := range s.Objects.Nodes {
 		node.Status.Conditions = []corev1.NodeCondition{
-			{Type: corev1.NodeMemoryPressure}, {Type: corev1.NodeDiskPressure}, {Type: corev1.NodePIDPressure},
+			{Type: corev1.NodeMemoryPressure},
+			{Type: corev1.NodeDiskPressure},
+			{Type: corev1.NodePIDPressure},
 			{Type: corev1.NodeReady, Status: corev1.ConditionTrue, LastTransitionTime: since},
 		}
 	}
@@ -76,8 +80,8 @@ func addKubeletStatus(s daemonset.Snapshot) {
 // BenchmarkComputeWithPolicy reports how much longer Compute takes with a policy than without one.
 func BenchmarkComputeWithPolicy(b *testing.B) {
 	for _, bp := range benchPolicies() {
-		complete, begins, recorded := bp.states(b, 5_000)
-		for i, c := range []gen.Case{complete, begins, recorded} {
+		s := bp.states(b, 5_000)
+		for i, c := range []gen.Case{s.complete, s.begins, s.recorded} {
 			b.Run(fmt.Sprintf("policy=%s/state=%s", bp.name, []string{"complete", "begins", "recorded"}[i]), func(b *testing.B) {
 				var with, without durations
 				for b.Loop() {
@@ -132,7 +136,7 @@ func revisionChanges(tb testing.TB, s daemonset.Snapshot) []revisionChange {
 // another owner, or its record has another list of nodes.
 func BenchmarkPlannerRevision(b *testing.B) {
 	for _, bp := range benchPolicies() {
-		_, _, c := bp.states(b, 5_000)
+		c := bp.states(b, 5_000).recorded
 		for _, change := range revisionChanges(b, c.Snapshot) {
 			b.Run("policy="+bp.name+"/revision="+change.name, func(b *testing.B) {
 				p := newLoadedPlanner(b, c)
@@ -156,7 +160,7 @@ func BenchmarkPlannerRevision(b *testing.B) {
 // TestRevisionEvaluatesFewNodes counts the nodes that a Planner evaluates after a write to a revision.
 func TestRevisionEvaluatesFewNodes(t *testing.T) {
 	for _, bp := range benchPolicies() {
-		_, _, c := bp.states(t, 200)
+		c := bp.states(t, 200).recorded
 		p, err := c.Options.Policy(c.Snapshot.Objects.DaemonSet)
 		require.NoError(t, err)
 		evaluated, terms := 0, p.Node

@@ -9,7 +9,7 @@ import (
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
-// This file finds the nodes that another record affects. An update changes its record again and again, but usually for one node.
+// This file finds the nodes that a change of the record affects. An update changes its record again and again, but usually for one node.
 
 // markAffected marks the nodes whose outcome can differ between two records.
 func (a *attempt) markAffected(old, r *rollout.Record) {
@@ -31,7 +31,7 @@ func (a *attempt) markAffected(old, r *rollout.Record) {
 	))
 }
 
-// sameForAllNodes reports whether two records agree in everything that the evaluation of any node can read.
+// sameForAllNodes reports whether two records agree in the fields that affect all nodes, and not only those that they list.
 func sameForAllNodes(a, b *rollout.Record) bool {
 	type shared struct {
 		attempt                                                int64

@@ -65,10 +65,8 @@ func (a *Attempt) needsPulls() bool {
 
 // findPullProblem returns the problem of the pull. The outdated pod still runs, so waiting for a retry costs nothing.
 func (s *observed) findPullProblem() pullProblem {
-	if s.Pull == nil && len(s.attempt.Record.PullWaits) == 0 {
-		return noPullProblem
-	}
-	switch state, wait := PullStateOf(s.Pull), s.attempt.Record.PullWaits[s.Name]; {
+	state, wait := PullStateOf(s.Pull), s.attempt.Record.PullWaits[s.Name]
+	switch {
 	case s.outdated == nil || state == PullDone || !s.works():
 	case state != PullFailing || wait.Delayed || !pulls.ErrorOf(s.Pull).IsAboutImage():
 		if since, waits := s.pullWaitsSince(state); waits && s.hasLasted(since, s.deadline()) {

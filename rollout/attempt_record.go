@@ -112,7 +112,7 @@ func decodeRecord(data []byte) (Record, error) {
 	}
 	short := r
 	short.Chosen, short.Pools, short.Sick = nil, nil, nil // these lists can be long, and contain no time
-	if _, err := json.Marshal(short); err != nil { // Go reads some time zones that it cannot write
+	if _, err := json.Marshal(short); err != nil {        // Go reads some time zones that it cannot write
 		return Record{}, err
 	}
 	for _, set := range [...]*[]Digest{&r.Chosen, &r.Failed, &r.Early, &r.PodRemoved, &r.Baked, &r.Sick, &r.Suspects, &r.Tolerated} {
@@ -181,12 +181,12 @@ func search(set []Digest, d Digest) bool {
 	return found
 }
 
-// sameSet does not read two sets that share their memory, as those of a record and its copy do.
+// sameSet reports whether two sorted sets are equal. It skips the comparison if they share their memory.
 func sameSet(a, b []Digest) bool {
 	return len(a) == len(b) && (len(a) == 0 || &a[0] == &b[0] || slices.Equal(a, b))
 }
 
-// sameMap is faster than maps.EqualFunc for empty maps.
+// sameMap is maps.EqualFunc, but faster for empty maps.
 func sameMap[K comparable, V any](a, b map[K]V, same func(V, V) bool) bool {
 	return len(a)+len(b) == 0 || maps.EqualFunc(a, b, same)
 }

@@ -25,7 +25,8 @@ type Policy struct {
 	Rules Rules
 	// IgnoresRecord promises that Node does not read Attempt.Record, except through the methods of Attempt. Without the promise,
 	// each change of the record evaluates all nodes again, which makes the simulation of a large update slow. The ready-made
-	// policies set it. If you replace their Node by a function that reads the record, clear it.
+	// policies set it, and [All] does if all of its parts allow that. If you replace their Node by a function that reads
+	// the record, clear it.
 	IgnoresRecord bool
 }
 

@@ -93,6 +93,7 @@ func (s *simulation) claim(c daemonset.Claim, owner metav1.OwnerReference) {
 	s.each(func(planner *daemonset.Planner) { planner.PutPod(&obj) })
 	if p := s.pods[obj.Name]; p != nil { // released pods are not in s.pods
 		p.obj = &obj
+		s.census.mark(p.node)
 		s.addEvent(p, Adopted, c.Reason)
 	}
 }

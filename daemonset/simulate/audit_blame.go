@@ -67,8 +67,8 @@ func (s *simulation) staysSick(p rollout.Pod) bool {
 	case p.Health == rollout.NotReady:
 		return s.isBroken(p, nil) && !s.isRetried(p.Object, startGrace)
 	}
-	restarts := time.Duration(restartsOf(p.Object))
-	return restarts > 1 && !s.hasPassed(rollout.ReadyChanged(p.Object), restarts*min(s.deadline(), math.MaxInt64/restarts))
+	restarts := int64(restartsOf(p.Object))
+	return restarts > 1 && !s.hasPassed(rollout.ReadyChanged(p.Object), time.Duration(restarts*min(int64(s.deadline()), math.MaxInt64/restarts)))
 }
 
 // startGrace is how long the kubelet can retry the start of a container. A judge does not import it from the engine.

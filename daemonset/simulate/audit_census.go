@@ -17,7 +17,7 @@ import (
 )
 
 // census adds up the views of all nodes. It makes a view again when the simulation changes its node, when the attempt changes,
-// or when a time comes that the view has read. It learns nothing of this from the planner, which it must judge.
+// or when a time comes that the view has read. It finds these changes itself, and shares nothing with the cache of the Planner.
 type census struct {
 	all           tally
 	groups, pools map[string]*tally // by Terms.Group and by poolOf
@@ -71,13 +71,17 @@ func (c *census) count(v *view, by int) {
 	}
 }
 
-// hasCome reports whether a time is not in the future. Views never read the clock in another way.
-func (s *simulation) hasCome(t time.Time) bool {
+// expireAt lets the view that is being made expire at a time, if that is in the future. It must follow each read of the clock.
+func (s *simulation) expireAt(t time.Time) {
 	if t.After(s.clock()) {
 		s.census.until = kube.Earlier(s.census.until, t)
-		return false
 	}
-	return true
+}
+
+// hasCome reports whether a time is not in the future. Otherwise the view expires then.
+func (s *simulation) hasCome(t time.Time) bool {
+	s.expireAt(t)
+	return !t.After(s.clock())
 }
 
 // takeCensus brings the views and their tallies up to date.
@@ -131,7 +135,7 @@ func (s *simulation) countStrays() {
 	}
 }
 
-// views returns the views of the last census. Rules read the tallies instead wherever most plans would need it.
+// views iterates over all views of the last census. A rule that runs for most plans must read the tallies instead.
 func (s *simulation) views() iter.Seq[*view] {
 	return func(yield func(*view) bool) {
 		for _, n := range slices.Concat(s.nodes, s.census.strays) {
@@ -147,7 +151,7 @@ func (s *simulation) markAffected(before *attempt) {
 	a, c := s.attempt, &s.census
 	old, r := before.Record, a.Record
 	if s.policy.Node == nil || s.policy.IgnoresRecord {
-		old, r = withoutNodes(old), withoutNodes(r)
+		old, r = sharedFields(old), sharedFields(r)
 	}
 	if a.recorded != before.recorded || a.stable != before.stable || !reflect.DeepEqual(&old, &r) {
 		c.mark(s.nodes...)
@@ -165,8 +169,8 @@ func (s *simulation) markAffected(before *attempt) {
 	c.markMoved(slices.Sorted(maps.Keys(old.Unsteady)), slices.Sorted(maps.Keys(r.Unsteady)))
 }
 
-// withoutNodes clears the fields of which a view reads only the entry of its own node, and the lists that no view reads.
-func withoutNodes(r rollout.Record) rollout.Record {
+// sharedFields returns the part of a record that affects all views. markAffected must compare each cleared field that a view reads.
+func sharedFields(r rollout.Record) rollout.Record {
 	r.Awaited, r.Chosen, r.Sick, r.Tolerated, r.Unsteady = nil, nil, nil, nil, nil
 	r.LastAwaited, r.PullWaits, r.Early, r.PodRemoved, r.Pools, r.Baked, r.Suspects = time.Time{}, nil, nil, nil, nil, nil, nil
 	return r

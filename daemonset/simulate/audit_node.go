@@ -55,7 +55,7 @@ func (s *simulation) viewOf(n *node) view {
 	v := view{node: n, wanted: n.eligible}
 	s.census.until = time.Time{}
 	for _, p := range n.pods {
-		s.hasCome(s.changesAt(p))
+		s.expireAt(s.changesAt(p))
 	}
 	if s.attempt != nil {
 		s.readAttempt(&v)
@@ -97,7 +97,7 @@ func (s *simulation) readPods(v *view) {
 	}
 	if s.policy.Node != nil && !v.removed() {
 		v.terms = s.policy.Node(v.obj, pods, s.clock())
-		s.hasCome(v.terms.Until)
+		s.expireAt(v.terms.Until)
 	}
 	v.reached = !v.terms.Exempt && !v.downBefore && a.reaches(v, pods)
 	v.broken = slices.ContainsFunc(pods, func(p rollout.Pod) bool { return !p.Updated && s.isBroken(p, outage) })

@@ -9,5 +9,5 @@
 // faults of the model (pod_faults.go, node_changes.go). It syncs (run.go, apply.go). Then it advances the clock to the next task.
 // Update methods are in pull.go and patch.go, and the gate program and the analysis in programs.go.
 // [Audit] checks the plan of each sync (audit.go). It reads each node as a view (audit_node.go), and keeps counts of
-// the views up to date (audit_facts.go, audit_census.go), so that a sync takes no longer in a large cluster.
+// the views up to date (audit_facts.go, audit_census.go), so that most syncs visit only the changed nodes.
 package simulate

@@ -1,30 +1,32 @@
 package simulate
 
 import (
-	"context" //nolint:depguard // as in Run
+	"context"
+	"errors"
 	"fmt"
 	"maps"
 
 	"github.com/daemonplan/daemonplan/daemonset"
 )
 
-// StaleCounts simulates as Run does. Each time before the clock advances, it compares everything that the simulation keeps up to date
-// with a new count of all nodes. It returns the first difference, and the number of comparisons.
-func StaleCounts(ctx context.Context, snapshot daemonset.Snapshot, o Options) (difference string, comparisons int, err error) {
+// CheckCounts simulates as Run does. Each time before the clock advances, it compares everything that the simulation keeps up to date
+// with a new count of all nodes. It returns the number of comparisons, and the first difference as an error.
+func CheckCounts(ctx context.Context, snapshot daemonset.Snapshot, o Options) (comparisons int, err error) {
 	s, err := start(snapshot, o)
 	if err != nil {
-		return "", 0, err
+		return 0, err
 	}
+	var difference error
 	s.options.Progress = func(Progress) {
-		if comparisons++; difference == "" {
+		if comparisons++; difference == nil {
 			difference = s.staleCount()
 		}
 	}
 	_, err = s.run(ctx)
-	return difference, comparisons, err
+	return comparisons, errors.Join(difference, err)
 }
 
-func (s *simulation) staleCount() string {
+func (s *simulation) staleCount() error {
 	s.takeCensus()
 	fresh, totals := newCensus(), share{}
 	for _, n := range s.nodes {
@@ -34,7 +36,7 @@ func (s *simulation) staleCount() string {
 		}
 		got := n.view
 		if got.until = want.until; got != want { // an earlier time only costs another view
-			return fmt.Sprintf("at %s, the view of %s is %+v; want %+v", s.now, n.obj.Name, got, want)
+			return fmt.Errorf("at %s, the view of %s is %+v; want %+v", s.now, n.obj.Name, got, want)
 		}
 		fresh.count(&want, 1)
 		totals = share{
@@ -51,7 +53,7 @@ func (s *simulation) staleCount() string {
 		return maps.EqualFunc(got, want, func(a, b *tally) bool { return *a == *b })
 	}
 	if c := &s.census; c.all != fresh.all || !same(c.groups, fresh.groups) || !same(c.pools, fresh.pools) || s.totals != totals {
-		return fmt.Sprintf("at %s, the tallies are %v and %v; want %v and %v", s.now, c.all, s.totals, fresh.all, totals)
+		return fmt.Errorf("at %s, the tallies are %v and %v; want %v and %v", s.now, c.all, s.totals, fresh.all, totals)
 	}
-	return ""
+	return nil
 }

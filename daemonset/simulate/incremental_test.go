@@ -31,9 +31,8 @@ func TestAuditSeesEveryChange(t *testing.T) {
 		if seed%5 == 0 {
 			o.Plan.Policy = readingRecord(o.Plan.Policy)
 		}
-		difference, comparisons, err := simulate.StaleCounts(t.Context(), s, o)
-		require.NoError(t, err, seed)
-		require.Empty(t, difference, "seed %d", seed)
+		comparisons, err := simulate.CheckCounts(t.Context(), s, o)
+		require.NoError(t, err, "seed %d", seed)
 		total += comparisons
 	}
 	assert.Greater(t, total, 3_000)

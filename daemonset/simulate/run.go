@@ -29,6 +29,9 @@ import (
 // Result.Final and the template of the previous revision. With keepSpec, the same outcome follows the rejection, and
 // Result.Final continues as it is. Such a run simulates the return of the pods, and ends with RolledBack if they all return.
 //
+// Each plan is checked as by [Audit]. The nodes that it changes get new terms from the policy for this. Other nodes keep theirs as long
+// as rollout.Policy allows.
+//
 // A new pod needs room next to the other pods of the snapshot: resources, the pod limit and host ports count, and so do the
 // operating system and the declared features of the node. Without room, it preempts pods with a lower priority or stays pending.
 // A node that shows no resources has enough of them.
