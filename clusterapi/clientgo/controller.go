@@ -11,7 +11,6 @@ import (
 
 	"github.com/daemonplan/daemonplan/clusterapi"
 	"github.com/daemonplan/daemonplan/clusterapi/steering"
-	"github.com/daemonplan/daemonplan/clusterapi/trim"
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/prometheus/client_golang/prometheus"
 	corev1 "k8s.io/api/core/v1"
@@ -136,21 +135,6 @@ func (cfg *Config) configureSyncer(api *API) (err error) {
 
 func readsAllPods(cfg Config) bool {
 	return cfg.Driver.Options.Scheduling != nil || cfg.Driver.Options.Surge != daemonset.SurgeAnyway
-}
-
-// newFactory returns a factory for trimmed objects, if plans do not need the complete pods and nodes.
-func newFactory(cfg Config) informers.SharedInformerFactory {
-	var options []informers.SharedInformerOption
-	if !readsAllPods(cfg) {
-		options = append(options, informers.WithTransform(func(obj any) (any, error) {
-			if _, isNode := obj.(*corev1.Node); isNode && cfg.Driver.Options.CustomizePod != nil {
-				return obj, nil // the function can read every field
-			}
-			return trim.Object(obj)
-		}))
-	}
-	resync := max(0, cmp.Or(cfg.Resync, DefaultResync))
-	return informers.NewSharedInformerFactoryWithOptions(cfg.Client, resync, options...)
 }
 
 // Driver returns the Driver of the Controller.

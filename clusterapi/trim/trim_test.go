@@ -72,6 +72,9 @@ func trimmed[T any](t *testing.T, object *T) *T {
 	result, err := trim.Object(object)
 	require.NoError(t, err)
 	require.IsType(t, object, result)
+	again, err := trim.Object(result)
+	require.NoError(t, err)
+	require.Equal(t, result, again, "an informer can transform an object twice")
 	return result.(*T)
 }
 

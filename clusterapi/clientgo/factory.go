@@ -1,0 +1,58 @@
+package clientgo
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"github.com/daemonplan/daemonplan/clusterapi/trim"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/client-go/informers"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/tools/cache"
+	"k8s.io/client-go/tools/pager"
+)
+
+// newFactory returns a factory for trimmed objects, if plans do not need the complete pods and nodes.
+func newFactory(cfg Config) informers.SharedInformerFactory {
+	resync := max(0, cmp.Or(cfg.Resync, DefaultResync))
+	if readsAllPods(cfg) {
+		return informers.NewSharedInformerFactory(cfg.Client, resync)
+	}
+	factory := informers.NewSharedInformerFactoryWithOptions(cfg.Client, resync, informers.WithTransform(func(obj any) (any, error) {
+		if _, isNode := obj.(*corev1.Node); isNode && cfg.Driver.Options.CustomizePod != nil {
+			return obj, nil // the function can read every field
+		}
+		return trim.Object(obj)
+	}))
+	factory.InformerFor(&corev1.Pod{}, newPodInformer)
+	return factory
+}
+
+// newPodInformer returns an informer that never holds all complete pods at once. If the API server cannot stream a list,
+// the informer of client-go reads the whole list before it transforms the first pod.
+func newPodInformer(client kubernetes.Interface, resync time.Duration) cache.SharedIndexInformer {
+	pods := client.CoreV1().Pods(metav1.NamespaceAll)
+	pages := pager.New(func(ctx context.Context, options metav1.ListOptions) (runtime.Object, error) {
+		page, err := pods.List(ctx, options)
+		if err != nil {
+			return nil, err
+		}
+		for i := range page.Items {
+			trimmed, _ := trim.Object(&page.Items[i]) // the error is always nil
+			page.Items[i] = *trimmed.(*corev1.Pod)
+		}
+		return page, nil
+	})
+	return cache.NewSharedIndexInformer(cache.ToListWatcherWithWatchListSemantics(&cache.ListWatch{
+		ListWithContextFunc: func(ctx context.Context, _ metav1.ListOptions) (runtime.Object, error) {
+			// The most recent list is as new as any that the informer asks for.
+			// With the version "0", which it asks for first, the API server ignores the page size.
+			list, _, err := pages.List(ctx, metav1.ListOptions{})
+			return list, err
+		},
+		WatchFuncWithContext: pods.Watch,
+	}, client), &corev1.Pod{}, resync, cache.Indexers{})
+}
