@@ -78,16 +78,18 @@ func compareControllers(t *testing.T, nodes int, test func(*measuredFixture)) (o
 // controller that runs from the test binary needs more memory.
 func buildPrograms(t *testing.T, folder string) map[string]string {
 	t.Helper()
-	programs := map[string]string{
-		"daemonplan": "github.com/daemonplan/daemonplan/examples/controller",
-		"stock":      "k8s.io/kubernetes/cmd/kube-controller-manager",
+	return map[string]string{
+		"daemonplan": buildProgram(t, folder, "github.com/daemonplan/daemonplan/examples/controller"),
+		"stock":      buildProgram(t, folder, "k8s.io/kubernetes/cmd/kube-controller-manager"),
 	}
-	for name, pkg := range programs {
-		programs[name] = filepath.Join(folder, "program-"+name)
-		out, err := exec.CommandContext(t.Context(), "go", "build", "-ldflags=-s -w", "-o", programs[name], pkg).CombinedOutput()
-		require.NoError(t, err, "%s", out)
-	}
-	return programs
+}
+
+func buildProgram(t *testing.T, folder, pkg string) string {
+	t.Helper()
+	program := filepath.Join(folder, "program-"+filepath.Base(pkg))
+	out, err := exec.CommandContext(t.Context(), "go", "build", "-ldflags=-s -w", "-o", program, pkg).CombinedOutput()
+	require.NoError(t, err, "%s", out)
+	return program
 }
 
 func newMeasuredFixture(t *testing.T, plane *controlplane.Plane, controller controller, nodes int) *measuredFixture {
