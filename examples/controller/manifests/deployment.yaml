@@ -62,10 +62,10 @@ spec:
               path: /readyz
               port: http
             periodSeconds: 5
-          resources:
+          resources: # docs/install.md says for which clusters the memory is enough
             requests:
               cpu: 100m
-              memory: 128Mi
+              memory: 256Mi
             limits:
               memory: 1Gi
           securityContext:

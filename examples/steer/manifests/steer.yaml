@@ -109,10 +109,10 @@ spec:
             httpGet:
               path: /readyz
               port: http
-          resources:
+          resources: # docs/install.md says for which clusters the memory is enough
             requests:
               cpu: 100m
-              memory: 128Mi
+              memory: 256Mi
             limits:
               memory: 1Gi
           securityContext:
