@@ -55,7 +55,7 @@ func TestSoak(t *testing.T) {
 	events := []string{"create events", "patch events"}
 	assert.LessOrEqual(t, totalCalls(own, events...), totalCalls(stock, events...)*125/100, "API calls without events")
 	for i := range own {
-		assert.LessOrEqual(t, own[i].peak, 2*stock[i].peak, "peak memory in phase %s", own[i].phase)
+		assert.LessOrEqual(t, own[i].peak, stock[i].peak, "peak memory in phase %s", own[i].phase)
 	}
 }
 
