@@ -201,7 +201,7 @@ func (c *memoryCluster) compare(step string, run memoryRun) {
 // estimate returns the MiB that the table in docs/install.md gives for the cluster.
 func (c *memoryCluster) estimate() float64 {
 	sets := len(c.daemonSets())
-	return 48 + float64(256*sets+8*c.nodeCount+sets*c.nodeCount+16*c.daemonPods+5*c.otherPods)/1024
+	return 48 + float64(256*sets+8*c.nodeCount+sets*c.nodeCount/4+18*c.daemonPods+5*c.otherPods)/1024
 }
 
 // peak runs a program, and returns its peak memory in MiB.
