@@ -93,10 +93,11 @@ type nodeSet []*node
 
 // add adds a node that the set lacks.
 func (s *nodeSet) add(n *node) {
-	i := len(*s)
-	if i > 0 && n.name < (*s)[i-1].name {
-		i, _ = slices.BinarySearchFunc(*s, n, compareNodes)
+	if last := len(*s) - 1; last < 0 || (*s)[last].name < n.name {
+		*s = append(*s, n)
+		return
 	}
+	i, _ := slices.BinarySearchFunc(*s, n, compareNodes)
 	*s = slices.Insert(*s, i, n)
 }
 

@@ -38,7 +38,7 @@ func prefetchPods(nodes []*node) {
 	for _, n := range nodes {
 		for i := range n.pods {
 			pod := n.pods[i].obj
-			sum += firstByte(n.name) + len(pod.Name) + len(pod.Annotations) + len(pod.Status.Conditions)
+			sum += firstByte(n.name) + len(pod.Name) + len(pod.UID) + len(pod.Annotations) + len(pod.Status.Conditions)
 		}
 	}
 	for _, n := range nodes {

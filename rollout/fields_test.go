@@ -21,7 +21,7 @@ func TestAllKeepsEveryField(t *testing.T) {
 	}
 	for field, terms := range withOneField[rollout.Terms]() {
 		for _, all := range bothOrders(rollout.Policy{Node: func(*corev1.Node, []rollout.Pod, time.Time) rollout.Terms { return terms }}) {
-			assert.Equal(t, terms, all.Node(nil, nil, time.Time{}), "Terms.and drops %s", field)
+			assert.Equal(t, terms, all.Node(nil, nil, time.Time{}), "Terms.add drops %s", field)
 		}
 	}
 	for field, pace := range withOneField[rollout.Pace]() {

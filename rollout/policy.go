@@ -125,25 +125,19 @@ func allTerms(functions []func(*corev1.Node, []Pod, time.Time) Terms) func(*core
 	}
 	return func(node *corev1.Node, pods []Pod, now time.Time) (all Terms) {
 		for _, f := range functions {
-			if terms := f(node, pods, now); terms != (Terms{}) {
-				all = all.and(terms)
-			}
+			terms := f(node, pods, now)
+			all.add(&terms)
 		}
 		return all
 	}
 }
 
-func (t Terms) and(o Terms) Terms {
-	return Terms{
-		Rank:       t.Rank + o.Rank,
-		Group:      cmp.Or(t.Group, o.Group),
-		Wait:       cmp.Or(t.Wait, o.Wait),
-		Exempt:     t.Exempt || o.Exempt,
-		Pending:    t.Pending || o.Pending,
-		Failed:     t.Failed || o.Failed,
-		UsesBudget: t.UsesBudget || o.UsesBudget,
-		Until:      kube.Earlier(t.Until, o.Until),
-	}
+func (t *Terms) add(o *Terms) {
+	t.Rank += o.Rank
+	t.Group, t.Wait = cmp.Or(t.Group, o.Group), cmp.Or(t.Wait, o.Wait)
+	t.Exempt, t.Pending = t.Exempt || o.Exempt, t.Pending || o.Pending
+	t.Failed, t.UsesBudget = t.Failed || o.Failed, t.UsesBudget || o.UsesBudget
+	t.Until = kube.Earlier(t.Until, o.Until)
 }
 
 func (p Pace) and(o Pace) Pace {
