@@ -56,7 +56,7 @@ func prefetchStatuses(nodes []*node) {
 	sum := 0
 	for _, n := range nodes {
 		for i := range n.pods {
-			sum += len(n.pods[i].obj.Status.InitContainerStatuses) + len(n.pods[i].obj.Status.ContainerStatuses)
+			sum += len(n.pods[i].obj.Status.InitContainerStatuses) + cap(n.pods[i].obj.Status.ContainerStatuses)
 		}
 		if n.obj != nil {
 			sum += len(n.obj.Status.Conditions) + n.obj.CreationTimestamp.Nanosecond()
