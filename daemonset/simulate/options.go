@@ -26,7 +26,7 @@ type Options struct {
 
 	// Limit is the longest simulated time. Zero or less means DefaultLimit.
 	Limit time.Duration
-	// Work limits the computing time. Each sync counts as one, and so does each node that it evaluates. Zero or
+	// Work limits the computing time. Each sync counts as one, and so does each change of the pods on a node. Zero or
 	// less means DefaultWork, which stops a simulation in which pods fail again and again.
 	Work int
 
