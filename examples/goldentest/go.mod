@@ -3,7 +3,7 @@ module github.com/daemonplan/daemonplan/examples/goldentest
 go 1.26.0
 
 require (
-	github.com/daemonplan/daemonplan v0.0.0-20261226211406-64c7657dfa71
+	github.com/daemonplan/daemonplan v0.0.0-20261226212134-e35df06e4c18
 	k8s.io/api v0.37.2
 )
 
