@@ -10,6 +10,8 @@ import (
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/daemonplan/daemonplan/daemonset"
@@ -188,6 +190,39 @@ func TestSurgeWithLegacyGeneration(t *testing.T) {
 	require.Len(t, plan.Deletes, 1)
 	assert.Equal(t, "a", plan.Deletes[0].Pod.Name)
 	assert.Equal(t, daemonset.SurgeComplete, plan.Deletes[0].Reason)
+}
+
+// TestSurgeEndsBeforeTheNextStarts checks the moment in which an updated pod becomes available. A plan that also created the
+// next pod would exceed maxSurge, because pods are created before they are deleted.
+func TestSurgeEndsBeforeTheNextStarts(t *testing.T) {
+	c := clusterCase(2, rollingUpdate(intstr.FromInt32(0), intstr.FromInt32(1)), outdatedPods)
+	objects, available := &c.Snapshot.Objects, c.Snapshot.Now.Add(time.Second)
+	objects.DaemonSet.Spec.MinReadySeconds = 1
+	outdated, updated := objects.Pods[0], plainCase().Snapshot.Objects.Pods[0]
+	updated.Name, updated.UID, updated.Spec.NodeName = "updated", "uid-updated", outdated.Spec.NodeName
+	updated.Status.Conditions = []corev1.PodCondition{
+		{Type: corev1.PodReady, Status: corev1.ConditionTrue, LastTransitionTime: metav1.NewTime(c.Snapshot.Now)},
+	}
+	objects.Pods = append(objects.Pods, updated)
+	planner := daemonset.NewPlanner(c.Options)
+	planner.Load(*objects)
+	planAt := func(now time.Time) daemonset.Plan {
+		plan, err := planner.Plan(daemonset.ControllerState{Now: now})
+		require.NoError(t, err)
+		return plan
+	}
+
+	plan := planAt(available.Add(-time.Nanosecond))
+	assert.Empty(t, plan.Creates)
+	assert.Empty(t, plan.Deletes)
+
+	plan = planAt(available)
+	assert.Empty(t, plan.Creates)
+	require.Len(t, plan.Deletes, 1)
+	assert.Equal(t, outdated.Name, plan.Deletes[0].Pod.Name)
+
+	planner.RemovePod(types.NamespacedName{Namespace: outdated.Namespace, Name: outdated.Name})
+	assert.Len(t, planAt(available).Creates, 1)
 }
 
 // TestBurstDefersAvailablePods checks which outdated pods on ineligible nodes a small burst defers.

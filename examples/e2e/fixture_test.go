@@ -87,15 +87,13 @@ func (s *fixture) end() {
 
 func (s *fixture) reportViolations() {
 	assert.Empty(s.t, s.witness.Gaps(), "the witness has missed something")
-	history, wrong := s.witness.History(), false
-	for _, violation := range witness.Check(history) {
-		if !slices.Contains(s.allowed, violation.Kind) {
-			wrong = true
-			s.t.Errorf("the witness saw: %v", violation)
-		}
+	history := s.witness.History()
+	violations := slices.DeleteFunc(witness.Check(history), func(v witness.Violation) bool { return slices.Contains(s.allowed, v.Kind) })
+	if len(violations) > 0 {
+		s.t.Logf("the changes around the first violation:\n%s", history.Around(violations[0].Version, 30))
 	}
-	if text := history.String(); wrong && len(text) < 20_000 {
-		s.t.Logf("all that the witness saw:\n%s", text)
+	for _, violation := range violations {
+		s.t.Errorf("the witness saw: %v", violation)
 	}
 }
 

@@ -20,7 +20,8 @@ type Kind string
 const (
 	// Duplicate means that a node got a second live pod, but not because of a surge.
 	Duplicate Kind = "Duplicate"
-	// OverSurge means that more nodes than maxSurge have an outdated and an updated pod.
+	// OverSurge means that more nodes than maxSurge have an outdated and an updated pod. For a pod that
+	// kube-controller-manager creates, the nodes whose updated pod is available do not count.
 	OverSurge Kind = "OverSurge"
 	// OverBudget means that an available pod was deleted although maxUnavailable nodes had no available pod.
 	OverBudget Kind = "OverBudget"
@@ -63,7 +64,7 @@ func Check(history History) []Violation {
 		c.apply(change)
 		switch {
 		case isPod && change.Type == watch.Added:
-			found = append(found, c.checkNewPod(pod)...)
+			found = append(found, c.checkNewPod(pod, change.Seen)...)
 		case isPod && change.Type == watch.Modified:
 			found = append(found, c.checkOwner(pod)...)
 		}
@@ -114,30 +115,41 @@ func (c *cluster) needsBudget(ds *appsv1.DaemonSet, pod *corev1.Pod, now time.Ti
 }
 
 // checkNewPod checks whether the node already has a pod.
-func (c *cluster) checkNewPod(pod *corev1.Pod) []Violation {
+func (c *cluster) checkNewPod(pod *corev1.Pod, now time.Time) []Violation {
 	ds, node := c.ownerOf(pod), nodeOf(pod)
 	if ds == nil || node == "" || !isLive(pod) {
 		return nil
 	}
-	byNode := c.podsByNode(ds)
-	live := livePods(byNode[node])
+	live := livePods(c.podsByNode(ds)[node])
 	if len(live) < 2 {
 		return nil
 	}
 	_, maxSurge := c.budget(ds)
 	if maxSurge == 0 || len(live) > 2 || revisionOf(live[0]) == revisionOf(live[1]) {
-		return []Violation{violation(Duplicate, ds, node, fmt.Sprint("pods ", names(live)))}
+		return []Violation{violation(Duplicate, ds, node, fmt.Sprintf("%s created one of the pods %v", creatorOf(pod), names(live)))}
 	}
-	surging := 0
-	for _, pods := range byNode {
-		if len(livePods(pods)) > 1 {
-			surging++
-		}
-	}
-	if surging > maxSurge {
-		return []Violation{violation(OverSurge, ds, node, fmt.Sprintf("%d nodes have two pods, the limit is %d", surging, maxSurge))}
+	if surging := c.surging(ds, pod, now); surging > maxSurge {
+		return []Violation{violation(OverSurge, ds, node, fmt.Sprintf(
+			"%s created pod %s, so %d nodes have two pods, the limit is %d", creatorOf(pod), pod.Name, surging, maxSurge))}
 	}
 	return nil
+}
+
+// surging returns the number of nodes that count toward maxSurge after the creation of a pod.
+//
+// These are all nodes with two pods, unless kube-controller-manager created the pod. In v1.37.2 it looks at the pods twice
+// in a sync. If an updated pod becomes available in between, it creates the next pod before it deletes the outdated one.
+func (c *cluster) surging(ds *appsv1.DaemonSet, created *corev1.Pod, now time.Time) int {
+	byStock, count := creatorOf(created) == stockController, 0
+	for _, pods := range c.podsByNode(ds) {
+		replaced := slices.ContainsFunc(pods, func(pod *corev1.Pod) bool {
+			return revisionOf(pod) == revisionOf(created) && isAvailable(ds, pod, now)
+		})
+		if len(livePods(pods)) > 1 && (!byStock || !replaced) {
+			count++
+		}
+	}
+	return count
 }
 
 // checkOwner checks whether a DaemonSet has released a pod that its selector matches.

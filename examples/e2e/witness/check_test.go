@@ -23,13 +23,14 @@ type recording struct {
 	history witness.History
 	ds      *appsv1.DaemonSet
 	pods    map[string]*corev1.Pod
+	creator string // field manager of the next pods
 }
 
 // newRecording starts with a DaemonSet on three nodes. Each node has a ready pod.
 func newRecording(unavailable, surge int) *recording {
 	down, extra := intstr.FromInt(unavailable), intstr.FromInt(surge)
 	labels := map[string]string{"app": "x"}
-	t := &recording{pods: map[string]*corev1.Pod{}, ds: &appsv1.DaemonSet{
+	t := &recording{creator: "daemonplan-controller", pods: map[string]*corev1.Pod{}, ds: &appsv1.DaemonSet{
 		ObjectMeta: metav1.ObjectMeta{Namespace: "n", Name: "s", UID: "set"},
 		Spec: appsv1.DaemonSetSpec{
 			Selector: &metav1.LabelSelector{MatchLabels: labels},
@@ -77,6 +78,7 @@ func (t *recording) create(name, node, revision string) {
 		Namespace: "n", Name: name, UID: types.UID(name),
 		Labels:          map[string]string{"app": "x", appsv1.ControllerRevisionHashLabelKey: revision},
 		OwnerReferences: []metav1.OwnerReference{{UID: "set", Kind: "DaemonSet", Name: "s", Controller: &controller}},
+		ManagedFields:   []metav1.ManagedFieldsEntry{{Manager: t.creator}},
 	}, Spec: corev1.PodSpec{NodeName: node}}
 	t.pods[name] = pod
 	t.add(watch.Added, pod)
@@ -180,6 +182,37 @@ func TestCheck(t *testing.T) {
 			w.create("q-a", "a", "2")
 			w.create("q-b", "b", "2")
 		}, []witness.Kind{witness.OverSurge}},
+		{"next surge before the outdated pod is deleted", 0, 1, func(w *recording) {
+			w.create("q-a", "a", "2")
+			w.ready("q-a")
+			w.create("q-b", "b", "2")
+			w.terminate("p-a")
+		}, []witness.Kind{witness.OverSurge}},
+		{"stock controller: next surge before the outdated pod is deleted", 0, 1, func(w *recording) {
+			w.creator = "kube-controller-manager"
+			w.create("q-a", "a", "2")
+			w.ready("q-a")
+			w.create("q-b", "b", "2")
+			w.terminate("p-a")
+		}, nil},
+		{"stock controller: next surge before the updated pod is ready", 0, 1, func(w *recording) {
+			w.creator = "kube-controller-manager"
+			w.create("q-a", "a", "2")
+			w.create("q-b", "b", "2")
+		}, []witness.Kind{witness.OverSurge}},
+		{"stock controller: next surge before the end of minReadySeconds", 0, 1, func(w *recording) {
+			w.creator, w.ds.Spec.MinReadySeconds = "kube-controller-manager", 3
+			w.create("q-a", "a", "2")
+			w.ready("q-a")
+			w.create("q-b", "b", "2")
+		}, []witness.Kind{witness.OverSurge}},
+		{"takeover: next surge before the pod beside that of the stock controller is deleted", 0, 1, func(w *recording) {
+			w.creator = "kube-controller-manager"
+			w.create("q-a", "a", "2")
+			w.ready("q-a")
+			w.creator = "daemonplan-controller"
+			w.create("q-b", "b", "2")
+		}, []witness.Kind{witness.OverSurge}},
 		{"surge deletes the outdated pod too early", 0, 1, func(w *recording) {
 			w.create("q-a", "a", "2")
 			w.terminate("p-a")
@@ -263,6 +296,13 @@ func TestCheckOrdersByVersion(t *testing.T) {
 		shuffled[i], shuffled[j] = shuffled[j], shuffled[i]
 	}
 	assert.Empty(t, witness.Check(shuffled))
+}
+
+func TestAround(t *testing.T) {
+	history := newRecording(1, 0).history // versions 100 to 110
+	assert.Equal(t, history[3:7], history.Around(105, 2))
+	assert.Equal(t, history[:3], history.Around(101, 2))
+	assert.Equal(t, history[9:], history.Around(0, 2))
 }
 
 func TestCountPods(t *testing.T) {

@@ -115,6 +115,17 @@ func nodeOf(pod *corev1.Pod) string {
 
 func revisionOf(pod *corev1.Pod) string { return pod.Labels[appsv1.ControllerRevisionHashLabelKey] }
 
+// stockController is the field manager of the DaemonSet controller of Kubernetes.
+const stockController = "kube-controller-manager"
+
+// creatorOf returns the field manager of a pod that was just added.
+func creatorOf(pod *corev1.Pod) string {
+	if len(pod.ManagedFields) == 0 {
+		return "an unknown client"
+	}
+	return pod.ManagedFields[0].Manager
+}
+
 // isLive reports whether a pod is neither terminating nor finished.
 func isLive(pod *corev1.Pod) bool {
 	return pod.DeletionTimestamp == nil && pod.Status.Phase != corev1.PodFailed && pod.Status.Phase != corev1.PodSucceeded

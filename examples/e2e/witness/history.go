@@ -60,6 +60,16 @@ func (h History) CountPods(ds *appsv1.DaemonSet) int {
 	return len(pods)
 }
 
+// Around returns the changes near a version, in order: at most n before it, and n from it on. Version 0 means the end.
+func (h History) Around(version uint64, n int) History {
+	sorted := h.InOrder()
+	i := slices.IndexFunc(sorted, func(c Change) bool { return c.Version() >= version })
+	if version == 0 || i < 0 {
+		i = len(sorted)
+	}
+	return sorted[max(0, i-n):min(len(sorted), i+n)]
+}
+
 // String returns one line for each change.
 func (h History) String() string {
 	var text strings.Builder
