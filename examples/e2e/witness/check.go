@@ -126,19 +126,20 @@ func (c *cluster) checkNewPod(pod *corev1.Pod, now time.Time) []Violation {
 	}
 	_, maxSurge := c.budget(ds)
 	if maxSurge == 0 || len(live) > 2 || revisionOf(live[0]) == revisionOf(live[1]) {
-		return []Violation{violation(Duplicate, ds, node, fmt.Sprintf("%s created one of the pods %v", creatorOf(pod), names(live)))}
+		return []Violation{violation(Duplicate, ds, node, fmt.Sprintf("%s created pod %s, so the node has %v", creatorOf(pod), pod.Name, names(live)))}
 	}
 	if surging := c.surging(ds, pod, now); surging > maxSurge {
 		return []Violation{violation(OverSurge, ds, node, fmt.Sprintf(
-			"%s created pod %s, so %d nodes have two pods, the limit is %d", creatorOf(pod), pod.Name, surging, maxSurge))}
+			"%s created pod %s, so %d nodes count toward maxSurge, the limit is %d", creatorOf(pod), pod.Name, surging, maxSurge))}
 	}
 	return nil
 }
 
 // surging returns the number of nodes that count toward maxSurge after the creation of a pod.
 //
-// These are all nodes with two pods, unless kube-controller-manager created the pod. In v1.37.2 it looks at the pods twice
-// in a sync. If an updated pod becomes available in between, it creates the next pod before it deletes the outdated one.
+// These are all nodes with two pods. If kube-controller-manager created the pod, nodes whose updated pod is available do not count.
+// In v1.37.2, a pod can become available between the steps manage and rollingUpdate of one sync. The second step then creates the
+// next pod before it deletes the outdated one.
 func (c *cluster) surging(ds *appsv1.DaemonSet, created *corev1.Pod, now time.Time) int {
 	byStock, count := creatorOf(created) == stockController, 0
 	for _, pods := range c.podsByNode(ds) {

@@ -206,7 +206,7 @@ func TestCheck(t *testing.T) {
 			w.ready("q-a")
 			w.create("q-b", "b", "2")
 		}, []witness.Kind{witness.OverSurge}},
-		{"takeover: next surge before the pod beside that of the stock controller is deleted", 0, 1, func(w *recording) {
+		{"takeover: the exception depends on who creates the next pod", 0, 1, func(w *recording) {
 			w.creator = "kube-controller-manager"
 			w.create("q-a", "a", "2")
 			w.ready("q-a")

@@ -60,7 +60,7 @@ func (h History) CountPods(ds *appsv1.DaemonSet) int {
 	return len(pods)
 }
 
-// Around returns the changes near a version, in order: at most n before it, and n from it on. Version 0 means the end.
+// Around returns the changes near a version, in order: at most n before it, and n starting at it. Version 0 means the end.
 func (h History) Around(version uint64, n int) History {
 	sorted := h.InOrder()
 	i := slices.IndexFunc(sorted, func(c Change) bool { return c.Version() >= version })
