@@ -13,7 +13,7 @@ import (
 
 // markAffected marks the nodes whose outcome can differ between two records.
 func (a *attempt) markAffected(old, r *rollout.Record) {
-	if p := &a.rollout.Policy; p.Node != nil && !p.IgnoresRecord || !sameForAllNodes(old, r) {
+	if !a.rollout.Policy.IgnoresRecord() || !sameForAllNodes(old, r) {
 		a.markAllChanged()
 		return
 	}

@@ -17,17 +17,12 @@ import (
 // ready-made ones.
 type Policy struct {
 	// Node returns the terms for one node. The pods are all pods of the DaemonSet on the node, including terminating
-	// ones. The caller can keep the terms until the node or its pods change, or until Terms.Until.
+	// ones. The caller can keep the terms until the node or its pods change, or until Terms.Until. See also [WithoutRecord].
 	Node func(node *corev1.Node, pods []Pod, now time.Time) Terms
 	// Update returns the limits for the whole update.
 	Update func(p Progress, now time.Time) Pace
 	// Rules contains the stages and everything else that needs the record. The functions apply in addition.
 	Rules Rules
-	// IgnoresRecord promises that Node does not read Attempt.Record, except through the methods of Attempt. Without the promise,
-	// each change of the record evaluates all nodes again, which makes the simulation of a large update slow. The ready-made
-	// policies set it, and [All] does if all of its parts allow that. If you replace their Node by a function that reads
-	// the record, clear it.
-	IgnoresRecord bool
 }
 
 // IsZero reports whether both functions are nil, and the rules are zero.
@@ -102,11 +97,15 @@ func All(policies ...Policy) Policy {
 	for i := range policies {
 		p := &policies[i]
 		if rules = rules.and(&p.Rules); p.Node != nil {
-			nodes, ignoresRecord = append(nodes, p.Node), ignoresRecord && p.IgnoresRecord
+			nodes, ignoresRecord = append(nodes, p.Node), ignoresRecord && p.IgnoresRecord()
 		}
 	}
+	node := allTerms(nodes)
+	if ignoresRecord && len(nodes) != 1 { // a single function keeps its own mark
+		node = WithoutRecord(node)
+	}
 	return Policy{
-		Rules: rules, IgnoresRecord: ignoresRecord, Node: allTerms(nodes),
+		Rules: rules, Node: node,
 		Update: func(p Progress, now time.Time) Pace {
 			var all Pace
 			for i := range policies {

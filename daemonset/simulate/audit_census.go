@@ -150,7 +150,7 @@ func (s *simulation) views() iter.Seq[*view] {
 func (s *simulation) markAffected(before *attempt) {
 	a, c := s.attempt, &s.census
 	old, r := before.Record, a.Record
-	if s.policy.Node == nil || s.policy.IgnoresRecord {
+	if s.policy.IgnoresRecord() {
 		old, r = sharedFields(old), sharedFields(r)
 	}
 	if a.recorded != before.recorded || a.stable != before.stable || !reflect.DeepEqual(&old, &r) {

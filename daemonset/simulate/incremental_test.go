@@ -38,17 +38,21 @@ func TestAuditSeesEveryChange(t *testing.T) {
 	assert.Greater(t, total, 3_000)
 }
 
-// readingRecord adds terms that depend on what the record says about other nodes.
+// readingRecord replaces Node by a function whose terms also depend on what the record says about other nodes.
 func readingRecord(of func(*appsv1.DaemonSet) (rollout.Policy, error)) func(*appsv1.DaemonSet) (rollout.Policy, error) {
 	return func(ds *appsv1.DaemonSet) (rollout.Policy, error) {
 		p, err := of(ds)
-		return rollout.All(p, rollout.Policy{Node: func(_ *corev1.Node, pods []rollout.Pod, _ time.Time) rollout.Terms {
-			if len(pods) == 0 {
-				return rollout.Terms{}
+		p = rollout.All(p) // its Node is not nil
+		readyMade := p.Node
+		p.Node = func(node *corev1.Node, pods []rollout.Pod, now time.Time) rollout.Terms {
+			terms := readyMade(node, pods, now)
+			if len(pods) > 0 {
+				r := &pods[0].Attempt.Record
+				terms.UsesBudget = terms.UsesBudget || (len(r.Awaited)+len(r.Sick)+len(r.Baked))%3 == 1
 			}
-			r := &pods[0].Attempt.Record
-			return rollout.Terms{UsesBudget: (len(r.Awaited)+len(r.Sick)+len(r.Baked))%3 == 1}
-		}}), err
+			return terms
+		}
+		return p, err
 	}
 }
 
@@ -57,10 +61,10 @@ func TestEvaluationsGrowWithNodes(t *testing.T) {
 	perNode := func(nodes int) float64 {
 		p := rollout.All(policy.Canary(1), policy.Bake(10*time.Minute), policy.SkipDown(), policy.MaxFailed(1, 5*time.Minute, false))
 		calls, terms := 0, p.Node
-		p.Node = func(node *corev1.Node, pods []rollout.Pod, now time.Time) rollout.Terms {
+		p.Node = rollout.WithoutRecord(func(node *corev1.Node, pods []rollout.Pod, now time.Time) rollout.Terms {
 			calls++
 			return terms(node, pods, now)
-		}
+		})
 		o := simulate.Options{Model: simulate.DefaultModel(), Plan: daemonset.Options{Policy: policy.ForAll(p)}}
 		r, err := simulate.Run(t.Context(), shuffledUpdate(nodes), o)
 		require.NoError(t, err)
@@ -90,7 +94,11 @@ func TestPlannerFollowsRecord(t *testing.T) {
 		planner, judge := daemonset.NewPlanner(o.Plan), o.Plan
 		judge.Policy = func(ds *appsv1.DaemonSet) (rollout.Policy, error) {
 			p, err := o.Plan.Policy(ds)
-			p.IgnoresRecord = false
+			if marked := p.Node; marked != nil { // the new function does not have the mark of WithoutRecord
+				p.Node = func(node *corev1.Node, pods []rollout.Pod, now time.Time) rollout.Terms {
+					return marked(node, pods, now)
+				}
+			}
 			return p, err
 		}
 		planner.Load(s.Objects)

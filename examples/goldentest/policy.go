@@ -16,11 +16,11 @@ const Frozen rollout.Reason = "Frozen"
 
 // SkipFrozen leaves out nodes until the time in their annotation. The update of the other nodes does not wait for them.
 func SkipFrozen() rollout.Policy {
-	return rollout.Policy{IgnoresRecord: true, Node: func(node *corev1.Node, _ []rollout.Pod, now time.Time) rollout.Terms {
+	return rollout.Policy{Node: rollout.WithoutRecord(func(node *corev1.Node, _ []rollout.Pod, now time.Time) rollout.Terms {
 		until, err := time.Parse(time.RFC3339, node.Annotations[FrozenUntil])
 		if err != nil || !now.Before(until) {
 			return rollout.Terms{}
 		}
 		return rollout.Terms{Wait: Frozen, Exempt: true, Until: until}
-	}}
+	})}
 }

@@ -90,13 +90,12 @@ func CanaryNodes(selector labels.Selector) rollout.Policy {
 		}
 		return rollout.Pace{InOrder: true}
 	})
-	p.IgnoresRecord = true
-	p.Node = func(node *corev1.Node, _ []rollout.Pod, _ time.Time) rollout.Terms {
+	p.Node = rollout.WithoutRecord(func(node *corev1.Node, _ []rollout.Pod, _ time.Time) rollout.Terms {
 		if selector.Matches(labels.Set(node.Labels)) {
 			return rollout.Terms{Rank: -1_000_000} // below zero also after All has added the rank of a wave
 		}
 		return rollout.Terms{}
-	}
+	})
 	return p
 }
 
@@ -112,14 +111,13 @@ func Waves(selectors ...labels.Selector) rollout.Policy {
 		stages[i] = &rollout.Stage{Selector: selector}
 	}
 	p := b.staged(stages, func(rollout.Progress) rollout.Pace { return rollout.Pace{InOrder: true} })
-	p.IgnoresRecord = true
-	p.Node = func(node *corev1.Node, _ []rollout.Pod, _ time.Time) rollout.Terms {
+	p.Node = rollout.WithoutRecord(func(node *corev1.Node, _ []rollout.Pod, _ time.Time) rollout.Terms {
 		wave := slices.IndexFunc(selectors, func(s labels.Selector) bool { return s.Matches(labels.Set(node.Labels)) })
 		if wave < 0 {
 			wave = len(selectors)
 		}
 		return rollout.Terms{Rank: wave}
-	}
+	})
 	return p
 }
 
@@ -129,8 +127,7 @@ func Bake(d time.Duration) rollout.Policy {
 	var b builder
 	b.expect(d > 0, "bakeTime", "must be a duration such as 10m")
 	p := b.noted(rollout.Policy{Rules: rollout.Rules{LimitDamage: true, Notes: rollout.Notes{Bakes: true}}})
-	p.IgnoresRecord = true
-	p.Node = func(_ *corev1.Node, pods []rollout.Pod, now time.Time) rollout.Terms {
+	p.Node = rollout.WithoutRecord(func(_ *corev1.Node, pods []rollout.Pod, now time.Time) rollout.Terms {
 		pod := updatedPod(pods, rollout.Available)
 		if pod == nil || attemptOf(pods).IsWayBack() {
 			return rollout.Terms{}
@@ -139,7 +136,7 @@ func Bake(d time.Duration) rollout.Policy {
 			return rollout.Terms{Pending: true, Until: until}
 		}
 		return rollout.Terms{}
-	}
+	})
 	return p
 }
 
@@ -149,8 +146,7 @@ func Bake(d time.Duration) rollout.Policy {
 func Approval(approved ...string) rollout.Policy {
 	approval := &rollout.Approval{Approved: approved}
 	p := rollout.Policy{Rules: rollout.Rules{Approval: approval, LimitDamage: true}}
-	p.IgnoresRecord = true
-	p.Node = func(_ *corev1.Node, pods []rollout.Pod, _ time.Time) rollout.Terms {
+	p.Node = rollout.WithoutRecord(func(_ *corev1.Node, pods []rollout.Pod, _ time.Time) rollout.Terms {
 		switch pod, a := updatedPod(pods, rollout.Available), attemptOf(pods); {
 		case pod == nil:
 		case a == nil:
@@ -159,6 +155,6 @@ func Approval(approved ...string) rollout.Policy {
 			return rollout.Terms{Pending: !a.IsApproved(approval)}
 		}
 		return rollout.Terms{}
-	}
+	})
 	return p
 }
