@@ -17,7 +17,8 @@ import (
 // ready-made ones.
 type Policy struct {
 	// Node returns the terms for one node. The pods are all pods of the DaemonSet on the node, including terminating
-	// ones. The caller can keep the terms until the node or its pods change, or until Terms.Until. See also [WithoutRecord].
+	// ones. The caller can keep the terms until the node, its pods or the record change, or until Terms.Until. After
+	// [WithoutRecord], the record does not count.
 	Node func(node *corev1.Node, pods []Pod, now time.Time) Terms
 	// Update returns the limits for the whole update.
 	Update func(p Progress, now time.Time) Pace
