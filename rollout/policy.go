@@ -18,7 +18,7 @@ import (
 type Policy struct {
 	// Node returns the terms for one node. The pods are all pods of the DaemonSet on the node, including terminating
 	// ones. The caller can keep the terms until the node, its pods or the record change, or until Terms.Until. After
-	// [WithoutRecord], the record does not count.
+	// [WithoutRecord], the record counts only if it changes the results of the methods of Attempt.
 	Node func(node *corev1.Node, pods []Pod, now time.Time) Terms
 	// Update returns the limits for the whole update.
 	Update func(p Progress, now time.Time) Pace
