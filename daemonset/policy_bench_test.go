@@ -163,11 +163,12 @@ func TestRevisionEvaluatesFewNodes(t *testing.T) {
 		c := bp.states(t, 200).recorded
 		p, err := c.Options.Policy(c.Snapshot.Objects.DaemonSet)
 		require.NoError(t, err)
+		require.True(t, p.IgnoresRecord(), bp.name)
 		evaluated, terms := 0, p.Node
-		p.Node = func(node *corev1.Node, pods []rollout.Pod, now time.Time) rollout.Terms {
+		p.Node = rollout.WithoutRecord(func(node *corev1.Node, pods []rollout.Pod, now time.Time) rollout.Terms {
 			evaluated++
 			return terms(node, pods, now)
-		}
+		})
 		c.Options.Policy = policy.ForAll(p)
 		for _, change := range revisionChanges(t, c.Snapshot) {
 			planner := newLoadedPlanner(t, c)
