@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/daemonplan/daemonplan/examples/dsplan/live"
 	"github.com/spf13/cobra"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
@@ -28,6 +29,9 @@ func Main() int {
 func Run(ctx context.Context, args []string, streams genericiooptions.IOStreams) int {
 	a := &app{IOStreams: streams, config: genericclioptions.NewConfigFlags(true)}
 	root := a.rootCommand()
+	if len(args) > 0 && (args[0] == "-version" || args[0] == "--version") { // cobra would read -version as short flags
+		args = append([]string{"version"}, args[1:]...)
+	}
 	cmd, _, _ := root.Find(args)
 	for _, arg := range args { // -steer is a flag of dsplan, but here it would mean the server "teer"
 		if name, _, _ := strings.Cut(arg, "="); strings.HasPrefix(name, "-s") && cmd.Flag(name[1:]) != nil {
@@ -66,7 +70,22 @@ func (a *app) rootCommand() *cobra.Command {
 	a.config.AddFlags(root.PersistentFlags())
 	a.completeConfig(root)
 	root.AddCommand(a.writeCommands()...)
+	root.AddCommand(a.versionCommand())
 	return root
+}
+
+// versionCommand reads no kubeconfig, so that it also works where nothing else does.
+func (a *app) versionCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:               "version",
+		Short:             "Print the version of the plugin; so does --version",
+		Args:              arguments(0, 0),
+		ValidArgsFunction: cobra.NoFileCompletions,
+		RunE: func(*cobra.Command, []string) (err error) {
+			a.exit, err = live.Run("version", nil, live.Streams{Out: a.Out, Err: a.ErrOut}, live.Source{})
+			return err
+		},
+	}
 }
 
 // connected returns the RunE of a command that needs the client and the namespace.

@@ -26,7 +26,7 @@ type Streams struct {
 func commands() map[string]func(*run, []string) error {
 	return map[string]func(*run, []string) error{
 		"plan": runPlan, "explain": runExplain, "status": runStatus, "simulate": runSimulate, "diff": runDiff,
-		"help": runHelp, "-h": runHelp, "-help": runHelp, "--help": runHelp,
+		"help": runHelp, "-h": runHelp, "-help": runHelp, "--help": runHelp, "version": runVersion,
 	}
 }
 
@@ -39,13 +39,16 @@ func Run(args []string, s Streams, now func() time.Time) int {
 		return exitUsage
 	}
 	name := args[0]
+	if name == "-version" || name == "--version" {
+		name = "version"
+	}
 	command, ok := commands()[name]
 	if !ok {
 		return r.misused("dsplan help", fmt.Errorf("unknown command %q", name))
 	}
 	err := command(r, args[1:])
 	if errors.Is(err, flag.ErrHelp) {
-		err = runHelp(r, args[:1])
+		err = runHelp(r, []string{name})
 	}
 	switch {
 	case err != nil && commandHelp(name) == "":

@@ -41,3 +41,6 @@ var JSONToYAML = jsonToYAML
 var Outputs = map[string]any{
 	"plan": planJSON{}, "explain": explainJSON{}, "status": statusJSON{}, "diff": diffJSON{}, "simulate": simulationJSON{},
 }
+
+// Version returns the version of a build.
+var Version = version

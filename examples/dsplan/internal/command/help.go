@@ -36,7 +36,7 @@ func runHelp(r *run, args []string) error {
 // commandHelp returns the help for a command, or an empty string if there is no such command.
 func commandHelp(name string) string {
 	text := readHelp("help/" + name + ".txt")
-	if text != "" && name != "dsplan" {
+	if text != "" && name != "dsplan" && name != "version" {
 		text += readHelp("help/flags.txt")
 	}
 	return text
