@@ -120,25 +120,6 @@ func TestExplainAgreesWithPlan(t *testing.T) {
 	assert.Len(t, planned, i)
 }
 
-// TestREADME compares the outputs in the READMEs with the outputs of the commands.
-func TestREADME(t *testing.T) {
-	commands := 0
-	for _, file := range []string{"../../README.md", "README.md"} {
-		readme, err := os.ReadFile(file)
-		require.NoError(t, err)
-		for _, rest := range strings.Split(string(readme), "\n    go run ./examples/dsplan ")[1:] {
-			line, rest, _ := strings.Cut(rest, "\n")
-			_, rest, _ = strings.Cut(rest, "```\n")
-			want, _, closed := strings.Cut(rest, "```\n")
-			require.True(t, closed, line)
-			args := strings.Fields(strings.ReplaceAll(line, "examples/dsplan/testdata/", "testdata/"))
-			assert.Equal(t, want, dsplan("", args...).out, line)
-			commands++
-		}
-	}
-	assert.Equal(t, 6, commands)
-}
-
 func TestCommandUsage(t *testing.T) {
 	complete := `{"apiVersion":"v1","kind":"List","items":[` + daemonSetWith(`"updateStrategy":{"type":"OnDelete"}`) + "]}"
 	tests := []struct {

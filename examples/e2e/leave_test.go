@@ -11,9 +11,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// TestLeaveController runs the commands with which the README of examples/controller goes back to kube-controller-manager.
+// TestLeaveController runs the commands with which docs/replace.md goes back to kube-controller-manager.
 func TestLeaveController(t *testing.T) {
-	page := pageCommands(t, "../controller/README.md", "## Rollout policies")
+	page := pageCommands(t, "../../docs/replace.md")
 	require.Len(t, page, 3)
 	handBack, removeConditions := page[1], page[2]
 	plane := sharedPlane(t)

@@ -18,7 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 )
 
-// TestSteerPage runs the kubectl commands of the README of examples/steer, with both programs.
+// TestSteerPage runs the kubectl commands of docs/first-canary.md, with both programs.
 func TestSteerPage(t *testing.T) {
 	plane := sharedPlane(t)
 	t.Run("steer", func(t *testing.T) {
@@ -52,7 +52,7 @@ func pageFixture(t *testing.T) *fixture {
 
 func followPage(s *fixture, strategy appsv1.DaemonSetUpdateStrategyType) {
 	t, budget := s.t, s.get().Spec.UpdateStrategy.RollingUpdate
-	page := pageCommands(t, "../steer/README.md", "## Install")
+	page := pageCommands(t, "../../docs/first-canary.md")
 	left := slices.Clone(page)
 	run := func(end string, wantExit int) string {
 		i := slices.IndexFunc(page, func(command string) bool { return strings.HasSuffix(command, end) })
@@ -119,14 +119,13 @@ func (s *fixture) replaceInPolicy(old, replacement string) {
 	})
 }
 
-// pageCommands returns the kubectl commands in the code blocks of a page, up to a heading.
-func pageCommands(t *testing.T, file, heading string) []string {
+// pageCommands returns the kubectl commands in the code blocks of a page.
+func pageCommands(t *testing.T, file string) []string {
 	t.Helper()
 	page, err := os.ReadFile(file)
 	require.NoError(t, err)
-	text, _, _ := strings.Cut(string(page), heading)
 	var commands []string
-	for line := range strings.Lines(text) {
+	for line := range strings.Lines(string(page)) {
 		if line = strings.TrimSpace(line); strings.HasPrefix(line, "kubectl ") {
 			commands = append(commands, line)
 		}
@@ -137,7 +136,7 @@ func pageCommands(t *testing.T, file, heading string) []string {
 // documentedWait returns the command that waits for the condition RolledOut.
 func documentedWait(t *testing.T) string {
 	t.Helper()
-	commands := pageCommands(t, "../../docs/rollouts.md", "## The record")
+	commands := pageCommands(t, "../../docs/deploy-tools.md")
 	commands = slices.DeleteFunc(commands, func(command string) bool { return !strings.HasPrefix(command, "kubectl wait") })
 	require.Len(t, commands, 1)
 	return commands[0]
