@@ -51,7 +51,8 @@ type PodUpdate struct {
 	Patch  json.RawMessage `json:"patch"`  // a strategic merge patch, with the UID and the resource version
 }
 
-// PullLabel marks a pull pod. The label contains the UID of the DaemonSet, and the annotation with the same key its name.
+// PullLabel is a label and an annotation of each pull pod. The program that creates the pod writes them. The label contains the
+// UID of the DaemonSet, and the annotation its name.
 const PullLabel = "daemonplan.dev/pull-for"
 
 // PodPull is a pod to create that pulls the new images on a node. It starts no program. The outdated pod is its controller, so

@@ -11,11 +11,14 @@ import (
 )
 
 const (
-	// RequestLabel on an outdated pod asks another program to prepare the node. Its value is a token. The program sets the node
-	// label Method.Gate to GateWorking, and then to the token. After the update, it checks the new pod and removes the node label.
+	// RequestLabel is a label of an outdated pod. The update sets it to a token, to ask the program behind a gate to prepare the node.
+	// That program sets the node label of the gate to "working", and then to the token. After the update, it checks the new pod and
+	// removes the node label.
+	//
+	// The node label is Method.Gate, and its first value is [GateWorking].
 	// A node with a request or with that label is held: it uses the budget, and its update is not complete.
 	RequestLabel = "daemonplan.dev/update-request"
-	// RequestTimeAnnotation contains the time of the request, in RFC 3339.
+	// RequestTimeAnnotation is an annotation of a pod with a request to a gate. The update sets it to the time of the request, in RFC 3339.
 	RequestTimeAnnotation = "daemonplan.dev/update-requested-at"
 	// GateWorking is the usual value of a gate that is still closed.
 	GateWorking = "working"

@@ -15,8 +15,13 @@ import (
 // RecordVersion is the format of the records that this package reads and writes.
 const RecordVersion = 1
 
-// OrderAnnotation on a DaemonSet is "NUMBER reject HASH" or "NUMBER retry HASH". It changes Record.Rejected if the number is above
-// Record.Orders. From then on, it does not matter if a deploy tool removes the annotation, or brings back an older one.
+// OrderAnnotation is an annotation of a DaemonSet that rejects a revision, or ends its rejection. "kubectl dsplan abort" and
+// "kubectl dsplan retry" write it. The value is "NUMBER reject HASH" or "NUMBER retry HASH", where HASH is the label
+// controller-revision-hash. The record obeys an order only if its number is higher than the last one, so the current time in seconds
+// is a convenient number. From then on, it does not matter if a deploy tool removes the annotation, or brings back an older one.
+// A malformed order is ignored, and the status says so.
+//
+// An order changes Record.Rejected. Record.Orders has the last number.
 const OrderAnnotation = "daemonplan.dev/order"
 
 // Record is what a rollout remembers, because a cluster removes evidence: an autoscaler deletes a broken node, for example.

@@ -76,10 +76,13 @@ func (m Method) and(o Method) Method {
 	return Method{PrePull: m.PrePull || o.PrePull, Gate: cmp.Or(m.Gate, o.Gate), InPlace: m.InPlace || o.InPlace}
 }
 
-// A person or a program gives its verdict on an updated pod with one of these labels. The value is the hash of the revision, and
-// other values have no effect. FailedLabel takes precedence. See Rules.Analysis.
+// The labels for verdicts. See Rules.Analysis.
 const (
+	// PassedLabel is a label of an updated pod that gives the verdict "passed". A program or "kubectl dsplan verdict" sets it to the
+	// controller-revision-hash of the pod. Other values have no effect.
 	PassedLabel = "daemonplan.dev/passed"
+	// FailedLabel is a label of an updated pod that gives the verdict "failed". A program or "kubectl dsplan verdict" sets it to the
+	// controller-revision-hash of the pod. Other values have no effect. It takes precedence over the verdict "passed".
 	FailedLabel = "daemonplan.dev/failed"
 )
 

@@ -10,7 +10,10 @@ import (
 	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
-// PatchAnnotation contains the [Patch] of a pod in JSON.
+// PatchAnnotation is an annotation of a pod that was updated in place. The update writes the time of the patch and the old container
+// IDs there, in JSON. The pod counts as unavailable until the changed containers have new IDs.
+//
+// The value is a [Patch].
 const PatchAnnotation = "daemonplan.dev/patched"
 
 // maxPatchBytes is enough for several hundred containers.

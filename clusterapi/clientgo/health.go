@@ -16,8 +16,12 @@ func (c *Controller) Handler() http.Handler {
 	registry.MustRegister(c.metrics, collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	registry.MustRegister(c.cfg.Collectors...)
 	mux := http.NewServeMux()
+	// The liveness probe. It answers with 503 if the process has neither renewed nor released its lease.
 	mux.Handle("GET /healthz", checkHandler(c.Healthy))
+	// The readiness probe. Until the caches are filled, it answers with 503, and names the resources that the program cannot read.
+	// A replica that is not the leader is ready as well.
 	mux.Handle("GET /readyz", checkHandler(c.Ready))
+	// The metrics for Prometheus, including those of the process and the Go runtime.
 	mux.Handle("GET /metrics", promhttp.HandlerFor(registry, promhttp.HandlerOpts{}))
 	return mux
 }

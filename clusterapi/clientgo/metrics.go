@@ -30,8 +30,8 @@ func newMetrics(c *Controller) *Metrics {
 		return prometheus.NewGaugeFunc(options, func() float64 { return float64(value()) })
 	}
 	m := &Metrics{
-		syncs:  counter("syncs_total", "Syncs by outcome.", "outcome"),
-		writes: counter("writes_total", "Writes of plans by verb and outcome.", "verb", "outcome"),
+		syncs:  counter("syncs_total", "Syncs by outcome: succeeded, failed, postponed or not_found.", "outcome"),
+		writes: counter("writes_total", "Writes of plans by verb, such as create_pod, and by outcome: done, already_done, failed or skipped.", "verb", "outcome"),
 		duration: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Name: "daemonplan_sync_duration_seconds", Help: "Duration of syncs.", Buckets: prometheus.ExponentialBuckets(0.001, 4, 10),
 		}),

@@ -17,15 +17,25 @@ import (
 const (
 	Reconciling appsv1.DaemonSetConditionType = daemonset.Reconciling // the update is not complete; the reason is the phase
 	Stalled     appsv1.DaemonSetConditionType = daemonset.Stalled     // the user must correct something; the reason is the phase
-	// Steered has the last complete revision as its reason, and the program that steers the DaemonSet as its message.
+	// Steered is true while a program steers the DaemonSet. Its message names the program. Its reason is the last complete
+	// revision, or "None" if no update is complete yet.
 	Steered appsv1.DaemonSetConditionType = condition.Steered
-	// Recorded is Options.Record. If it is false, its message says which promises do not hold.
+	// Recorded is true if the program that steers may write the record of the rollout. If it is false, its message says what
+	// the rollout can forget.
+	//
+	// It shows Options.Record.
 	Recorded appsv1.DaemonSetConditionType = "Recorded"
 )
 
-// ProgramAnnotation selects the program that steers a DaemonSet, by its Options.Program. Users need it only if there are
-// several programs.
+// ProgramAnnotation is an annotation of a DaemonSet. Users set it only if several programs could steer the DaemonSet, to select one
+// of them. The value is the name of that program. For the program steer, this is "NAMESPACE/LEASE".
+//
+// The name is Options.Program.
 const ProgramAnnotation = "daemonplan.dev/steered-by"
+
+// gatePrefix starts the key of a node label, which continues with the name of a DaemonSet and a hash. An operator whose gate is
+// a Go function sets this label while it holds the node.
+const gatePrefix = "gate.daemonplan.dev/"
 
 // IsSteered reports whether a program has steered the DaemonSet, and has not removed its conditions.
 func IsSteered(ds *appsv1.DaemonSet) bool { return condition.IsTrue(ds, Steered) }
@@ -42,7 +52,7 @@ func SteeredBy(ds *appsv1.DaemonSet) (program string, ok bool) {
 // It depends only on the namespace and the name, so a recreated DaemonSet releases the nodes of the old one.
 func GateLabel(ds *appsv1.DaemonSet) string {
 	sum := sha256.Sum256([]byte(ds.Namespace + "/" + ds.Name))
-	return fmt.Sprintf("gate.daemonplan.dev/%.52s-%x", ds.Name, sum[:5])
+	return fmt.Sprintf("%s%.52s-%x", gatePrefix, ds.Name, sum[:5])
 }
 
 // HandBack returns the decision for a DaemonSet without a rollout policy: its conditions become false. Apply [CleanUp] first.

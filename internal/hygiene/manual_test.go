@@ -25,7 +25,7 @@ var tables = []sentenceTable{
 	{
 		"Phase", "phases.txt",
 		"`status` shows the state of each DaemonSet. A rollout with a policy also has a phase of its own, which ends as `Complete`.\n" +
-			"In the last two groups, its [condition `Stalled`](rollouts.md#phases) is true.",
+			"In the last two groups, its [condition `Stalled`](objects.md#conditions) is true.",
 		explain.OfPhase,
 	},
 	{
@@ -59,13 +59,19 @@ func isHeading(entry string) bool { return strings.HasPrefix(entry, "#") }
 const manualIntro = `# Phases, reasons and codes
 
 This page explains the [phases](#phases), [reasons](#reasons) and [codes](#codes) in plans, conditions and events.
-` + "`dsplan help WORD` and `kubectl dsplan help WORD` print the same sentences, and know the other words of the output too.\n\n" +
-	"`UPDATE_GOLDEN=1 go test ./internal/hygiene` generates this page from the `.txt` files in [daemonset/explain](../daemonset/explain).\n"
+` + "`dsplan help WORD` and `kubectl dsplan help WORD` print the same sentences, and know the other words of the output too.\n" +
+	"[Concepts](../concepts.md) explains terms such as stable revision, stage and sick node.\n"
 
-// TestManual requires that docs/reasons.md shows the tables.
-func TestManual(t *testing.T) {
+// generatedFrom returns the line with which a page of the reference names its source.
+func generatedFrom(source string) string {
+	return "\n`UPDATE_GOLDEN=1 go test -run Reference ./internal/hygiene` generates this page from " + source + ".\n"
+}
+
+// TestReferenceReasons requires that docs/reference/reasons.md shows the tables.
+func TestReferenceReasons(t *testing.T) {
 	var page strings.Builder
 	page.WriteString(manualIntro)
+	page.WriteString(generatedFrom("the `.txt` files in [daemonset/explain](../../daemonset/explain)"))
 	for _, table := range tables {
 		fmt.Fprintf(&page, "\n## %ss\n\n%s\n", table.typeName, table.intro)
 		for _, entry := range table.entries(t) {
@@ -78,5 +84,5 @@ func TestManual(t *testing.T) {
 			fmt.Fprintf(&page, "| `%s` | %s | %s |\n", entry, m.Means, m.Next)
 		}
 	}
-	plantest.GoldenText(t, filepath.Join(root, "docs/reasons.md"), page.String())
+	plantest.GoldenText(t, filepath.Join(root, "docs/reference/reasons.md"), page.String())
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
-// The limits of a policy. README.md lists them.
+// The limits of a policy. docs/reference/policy.md lists them.
 const (
 	maxBytes         = 64 << 10 // of the text, and again of what its aliases add
 	maxDepth         = 32

@@ -10,8 +10,9 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 )
 
-// ClassAnnotation selects the instance of the controller that reconciles a DaemonSet. The instance has the value as its
-// --class. An instance without --class reconciles the DaemonSets without the annotation.
+// ClassAnnotation is an annotation of a DaemonSet. Users set it to select the instance of the program controller that has the value
+// as its --class. An instance without --class reconciles the DaemonSets without the annotation. As a label of a namespace, the key
+// selects the namespace for the admission policies in manifests/beside-stock.yaml.
 const ClassAnnotation = "daemonplan.dev/class"
 
 // Controller returns the program that replaces the DaemonSet controller of kube-controller-manager.

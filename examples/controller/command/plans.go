@@ -94,7 +94,11 @@ func describe(p daemonset.Plan) string {
 func (p *plans) handler(c *clientgo.Controller, options daemonset.Options) http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("/", c.Handler())
+	// The last sync of each DaemonSet, on the replica that reconciles. The URL must have an IP address or localhost as its host,
+	// so that no web page can read the plans through a browser.
 	mux.HandleFunc("GET /plans", requireAddress(p.list))
+	// The changes of the next sync, and the reason for every node. With "?format=json", the answer is JSON without pod templates.
+	// The same rule applies to the host.
 	mux.HandleFunc("GET /plans/{namespace}/{name}", requireAddress(func(w http.ResponseWriter, r *http.Request) {
 		key := types.NamespacedName{Namespace: r.PathValue("namespace"), Name: r.PathValue("name")}
 		snapshot, err := observe(r.Context(), c, key)

@@ -25,7 +25,8 @@ import (
 // evictable excludes this program and pull pods. With CRI-O a pull pod never ends, and would block the drain.
 const evictable = "app.kubernetes.io/name!=daemonplan-drain,!" + daemonset.PullLabel
 
-// cutoffAnnotation contains the creation time of the newest pod at the first eviction. Newer pods bypass the cordon, and stay.
+// cutoffAnnotation is an annotation of a node. The program drain writes it while it evicts pods. The value is the creation time of
+// the newest pod at the first eviction. Newer pods have bypassed the cordon, and stay.
 const cutoffAnnotation = "daemonplan.dev/drain-cutoff"
 
 // Gate answers the requests of one DaemonSet. All its state is on the nodes, so it can restart at any time.
