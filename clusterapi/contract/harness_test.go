@@ -45,6 +45,8 @@ func TestFakeClient(t *testing.T) {
 	})
 }
 
+func TestExampleHarness(t *testing.T) { contract.Test(t, exampleHarness) }
+
 // TestSharedServer runs all parts on one server, which also contains objects of other users.
 func TestSharedServer(t *testing.T) {
 	cluster := fake.New(1)
