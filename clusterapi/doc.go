@@ -27,7 +27,8 @@
 //
 // Errors mean the same as in Kubernetes: a failed write counts as not done, and the next sync tries it again.
 //
-//   - The Driver waits up to five minutes until the cache shows its own writes.
+//   - The Driver waits up to five minutes until the cache shows its own writes. After a restore of etcd, a lost write can
+//     delay the syncs of a DaemonSet that long. A restart of the program ends the wait.
 //   - It creates pods in growing batches, so that a problem with all pods causes only a few errors. The next sync
 //     creates the pods of the failed nodes last.
 //   - It chooses the names of new pods. If it repeats a create that took effect in spite of an error, the API
@@ -36,6 +37,7 @@
 //   - While the outcome of a gate request or an update in place is unknown, no other node starts to update.
 //   - If the API server requests a delay, the Driver waits for a minute at most. A change of the DaemonSet ends the
 //     delay.
+//   - The Driver cuts the text of an error or an event to 1 KiB.
 //
 // The project named Cluster API is unrelated.
 package clusterapi

@@ -23,6 +23,7 @@ type Options struct {
 	// have the metadata of the custom resource. If Owner is empty, the DaemonSet is the owner.
 	Owner schema.GroupVersionKind
 	// Burst limits the creates and the deletes of one plan. Zero or less means DefaultBurst.
+	// The same number limits its pulls, new gate requests and patches together.
 	Burst     int
 	Placement placement.Options
 	// Backoff must be the Policy of the backoff.Store that records Plan.Failures.
@@ -48,11 +49,15 @@ type Options struct {
 	// Scheduling makes the controller schedule its own pods, as in Kubernetes v1.12. It creates only
 	// pods that fit, and binds them to their nodes. If it is nil, kube-scheduler does that.
 	// Its fields Placement, Namespace, PodLabels and DeviceClasses are ignored.
+	//
+	// Only kube-scheduler allocates the devices of a DeviceClass. A node that lists none of an extended resource therefore gets no pod
+	// that requests it. An update with maxUnavailable still deletes the outdated pod there, as on every node without room.
 	Scheduling *fit.Options
 	// Occupancy returns what the pods on a node use. If it is nil, every plan counts the pods in
 	// Objects.OtherPods.
 	Occupancy OccupancyFunc
-	// Surge says what an update with maxSurge does where two pods do not fit.
+	// Surge says what an update with maxSurge does where two pods do not fit. Plans cannot count the free devices of a DeviceClass,
+	// so the second pod can stay pending. Use maxUnavailable if nodes have no spare device.
 	Surge SurgePolicy
 	// EmulatedVersion selects the update rules of an older Kubernetes version. Only updates follow it.
 	EmulatedVersion rollout.EmulatedVersion

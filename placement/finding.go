@@ -15,7 +15,8 @@ type Result struct {
 
 	// Findings contains everything that prevents a new pod from running on the node. It is empty
 	// for Run and Undecided. Findings about the node name come first, then node selector, node
-	// affinity, taints and the shutdown of the node.
+	// affinity, taints and the shutdown of the node. After ten findings about one part of the template,
+	// a further one counts the rest.
 	Findings []Finding `json:"findings,omitempty"`
 }
 

@@ -23,7 +23,7 @@ const (
 	ProgressDeadlineExceeded Phase = "ProgressDeadlineExceeded"
 )
 
-// Account says how far an attempt is.
+// Account is the part of the rollout status that says how far an attempt is.
 type Account struct {
 	Phase   Phase  `json:"phase"`
 	Reason  Reason `json:"reason,omitempty"`  // why the next outdated nodes wait; empty if none waits for other nodes or the pace

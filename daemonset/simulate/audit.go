@@ -42,7 +42,7 @@ const (
 	// An undo needs no pull that cannot run.
 	// After a request, at most maxUnavailable nodes are held.
 	PolicyMethod Rule = "PolicyMethod"
-	// WayBack: on the way back to a stable revision, a plan without changes of pods leaves no broken pod that it can replace.
+	// WayBack: in an undo to a stable revision, a plan without changes of pods leaves no broken pod that it can replace.
 	WayBack Rule = "WayBack"
 )
 

@@ -89,7 +89,7 @@ func nextStep(r Result) string {
 }
 
 // Conclusion returns the lines that [Summary] and [Describe] leave out: the nodes that broke, joined or were removed, and the
-// account of the rollout. It is for people, and its words can change.
+// rollout status. It is for people, and its words can change.
 func Conclusion(r Result) string {
 	b := &strings.Builder{}
 	line := func(label, text string) { fmt.Fprintf(b, "%-10s %s\n", label, plain.Printable(text)) }

@@ -5,6 +5,19 @@
 // simulation. Run reads no clock and does no I/O. [daemonset.Compute] or a [daemonset.Planner] makes the plans,
 // and the package simulates only what a cluster does with them.
 //
+// # Limits
+//
+// A simulation assumes that the API server accepts every pod. [Run] says what decides whether a pod fits. It does not know quotas,
+// disruption budgets, pod affinity, topology spread, or claims of volumes and devices.
+//
+//   - A priority class that no pod has counts as 0, except those of the system. The cluster can preempt other pods than those named.
+//   - Existing pods show injected containers, the defaults of a LimitRange and overhead, and these count for new pods too. Any other
+//     raised request gives a note, because its next value is unknown.
+//   - A DeviceClass can supply an extended resource of which a node lists none. The pod then counts as fitting, with a note, unless the
+//     kubelet is older than v1.34.
+//
+// # The code
+//
 // A simulation repeats three steps. It runs the tasks of the scheduler and the kubelets that are due (tasks.go, room.go), with the
 // faults of the model (pod_faults.go, node_changes.go). It syncs (run.go, apply.go). Then it advances the clock to the next task.
 // Update methods are in pull.go and patch.go, and the gate program and the analysis in programs.go.

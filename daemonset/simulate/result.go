@@ -21,7 +21,7 @@ type Result struct {
 	Syncs    int           `json:"passes"`
 	Rollback string        `json:"rollback,omitempty"` // describes the rollback that ended the simulation
 
-	// Rollout is the account at the end, with the phase and the next step. It is nil without a rollout policy or steering.
+	// Rollout is the rollout status at the end, with the phase and the next step. It is nil without a rollout policy or steering.
 	Rollout *daemonset.Rollout `json:"rollout,omitempty"`
 	// BrokenNodes is the number of nodes that the update broke during the simulation, including removed ones; see Node.Broken.
 	BrokenNodes int `json:"brokenNodes,omitempty"`

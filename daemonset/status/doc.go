@@ -14,8 +14,23 @@
 // dump.CoreEvent converts those of the group events.k8s.io. An event does not count if it is older than an hour, is about an
 // earlier object with the same name, or is superseded. Objects from package trim show fewer causes.
 //
-// A failing pod is compared with the nodes on which it works, with its template, with Objects.OtherPods and with the past.
-// The file docs/diagnosis.md of the repository has the rules.
+// A failing pod says little by itself, so a report makes these comparisons:
+//
+//   - It looks for a property that failing nodes have and working nodes lack. An operating system, architecture or taint counts if all
+//     nodes with that cause have it. Any other difference counts only if faults on random nodes would explain it in at most 5% of cases.
+//     This covers pools, instance types, zones, and the versions of the kernel, the container runtime and the kubelet.
+//     Updated and outdated pods are compared separately. Taints that come and go, such as that of a cordon, do not count.
+//   - It compares the requests of a pod that does not fit with its template, because a webhook or an autoscaler can have raised them.
+//   - It names the pod that uses a needed host port, if Objects.OtherPods contains the pods of all namespaces.
+//   - It reports [Churn] after at least eight changes of the template, or eight creates for each new pod, at most ten minutes apart on
+//     average. A pod must also have been replaced in the last 20 minutes. Nodes that come and go are no churn.
+//
+// A restart of the node is no crash loop, unless the kubelet delays the next start. A sandbox that is replaced again and again gives
+// CrashLoop (SandboxChanged), and a liveness or startup probe that ends the container gives CrashLoop (Unhealthy). A flapping readiness
+// probe shows only with events, while the pod is not ready. A rollback stores no time, so events of the undone template can count
+// until the first new pod is ready.
+//
+// Long messages keep their first and last 400 bytes. In a suggested command, NAME stands for a name that cannot be shown safely.
 //
 // # Stalled DaemonSets
 //
@@ -30,13 +45,14 @@
 //
 // Pulls and gates have the same deadline. A failed pull or verdict is overdue at once.
 //
-// Restarts do not renew the deadline. The start of a crash loop is estimated from their number. An overdue loop ends when the
-// container has run for ten minutes. If it is ready, twice its last run plus two minutes is enough.
+// Restarts do not renew the deadline. The start of a crash loop is estimated from their number and the default delays of the kubelet.
+// An overdue loop ends when the container has run for ten minutes. If it is ready, twice its last run plus two minutes is enough.
+// Crashes after longer runs count only if they have come regularly since the pod was created, at least hourly.
 //
 // A DaemonSet is stalled if it is not complete and no change is possible without help: all its problems are overdue, and
 // the plan changes only nodes with such problems. If the update continues on other nodes, the DaemonSet is progressing.
 //
-// With a rollout policy, the account of the rollout takes precedence. An update that waits for an approval, a verdict, the end
+// With a rollout policy, the rollout status takes precedence. An update that waits for an approval, a verdict, the end
 // of a pause or bake, or a lower partition is waiting, and not stalled. Nodes that the policy leaves out do not keep a DaemonSet
 // from being complete. Report.Rollout lists them with their reasons.
 //

@@ -47,7 +47,7 @@ type Report struct {
 	MainCause string `json:"mainCause,omitempty"`
 	// Headline is like Message, but begins with the main fault, if there is one.
 	Headline string `json:"headline,omitempty"`
-	// Rollout is the account of the plan. It is nil without a rollout policy. For a verdict, its message names the plugin.
+	// Rollout is the rollout status of the plan. It is nil without a rollout policy. For a verdict, its message names the plugin.
 	Rollout *daemonset.Rollout `json:"rollout,omitempty"`
 
 	Generation         int64     `json:"generation"`

@@ -36,6 +36,16 @@ const ProgramDecides rollout.Reason = "ProgramDecides"
 
 // FollowerOf says who follows a rollout policy for the DaemonSet, whether it has one or not. Keep the managed fields of the
 // DaemonSet, because they show who writes its status. The result is ByUnknown for nil.
+//
+// Ask this before you predict an update, because kube-controller-manager ignores a policy and updates all nodes. The first rule that
+// applies decides:
+//
+//   - With OnDelete, the result is BySteering if the DaemonSet has [policy.Annotation] or the condition Steered, and otherwise ByNobody.
+//   - If kube-controller-manager wrote the status last, the result is ByNobody.
+//   - If examples/controller wrote it last, or the conditions show a rollout without steering, the result is ByController.
+//   - If the phase is NotOnDelete, the result is ByNobody. Otherwise it is ByUnknown.
+//
+// kubectl get prints the managed fields only with --show-managed-fields. [Assume] turns the result into the options of a plan.
 func FollowerOf(ds *appsv1.DaemonSet) Follower {
 	if ds == nil {
 		return ByUnknown

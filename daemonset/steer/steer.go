@@ -42,7 +42,7 @@ func (o Options) PlanOptions() daemonset.Options {
 // Decision is what to do next.
 type Decision struct {
 	Phase Phase // empty if Compute plans nothing, for example because the DaemonSet is being deleted
-	// Plan contains the pods to delete, the record, the account of the rollout, the report on every node, and the time of the next
+	// Plan contains the pods to delete, the record, the rollout status, the report on every node, and the time of the next
 	// change. If the phase or its message has changed, it also contains an event. A clusterapi.Driver can apply it.
 	Plan daemonset.Plan
 	// Conditions are the changed conditions of the status. The caller merges them by type.

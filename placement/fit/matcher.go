@@ -16,6 +16,7 @@
 // The node must have the operating system of spec.os, if it names its own in its status or in the label kubernetes.io/os.
 // It must declare the features for restart rules with RestartAllContainers, for hostNetwork with hostUsers false, and for
 // bindMountOptions. An old kubelet declares none, so the scheduler refuses its node for such pods.
+// A program that is built with k8s.io/api before v0.37 does not see bindMountOptions, and so does not check that feature.
 //
 // # Unknown answers
 //

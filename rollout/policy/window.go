@@ -20,7 +20,7 @@ type Window struct {
 	TimeZone string   `json:"timeZone,omitempty"` // such as Europe/Berlin; empty means UTC
 }
 
-// During lets nodes start to update only in a time window. On the way back, unready pods do not wait for it.
+// During lets nodes start to update only in a time window. In an undo, unready pods do not wait for it.
 // During needs the time zone database of the system, or the package
 // time/tzdata in the program.
 func During(w Window) (rollout.Policy, error) {

@@ -28,6 +28,22 @@ const (
 
 // WhyNoPatch returns an empty reason if two templates differ only in images and labels, and a status can show that the new containers work.
 // A default that only one of them spells out is no difference.
+//
+// The rules here and in skipsProbe follow the source of the kubelet v1.37.2, compared with versions back to v1.25. These features allow a patch:
+//
+//   - Without a probe, or with only a liveness probe, a running container is ready, as in a new pod.
+//   - The kubelet keeps the results of a readiness probe by container ID, so the new container must pass.
+//   - The kubelet reports the new container only after its postStart hook. It applies stopSignal and the grace period as for a delete.
+//   - With restartPolicyRules, it starts the new image. RestartAllContainers adds restarts, which count like crashes.
+//   - It keeps resized resources and ephemeral containers, although a new pod would not have them.
+//   - If two names stand for one image, it restarts the container, and may report either name.
+//
+// The kubelet cannot change an image volume, and runs a preStop hook while the pod is ready. After a failure, it may not start a
+// container with its own restartPolicy again. Such pods are replaced.
+//
+// In two rare cases, a node counts as ready too early. A container that crashes just before the patch gets a new ID with the old image.
+// Only the image ID of the pull pod shows that, and there is none with CRI-O or after a drain. Since v1.35, a kubelet that restarts keeps
+// the readiness of pods. If it stopped before it reported the new container, that one is ready until its probe has failed failureThreshold times.
 func WhyNoPatch(from, to *corev1.PodTemplateSpec) string {
 	if reason := whyNoPatch(from, to); reason != NotOnlyImages {
 		return reason

@@ -1,0 +1,28 @@
+// Package dump reads the objects of a cluster from the output of kubectl, from support bundles, and from manifests.
+// Start with [Load] and [Cluster.Snapshot]. The file docs/input.md of the repository lists the formats and limits.
+//
+// # Dumps
+//
+// A dump is collected over seconds or minutes, and can come from a cluster that is newer than the program.
+//
+//   - If an object occurs twice, the newer state counts. Two generations of a DaemonSet are an error, because their pods would mix.
+//   - An invalid object stops only the DaemonSets that need it. A broken or cut-off file with objects stops all of them.
+//   - Unknown fields are ignored, except in a pod template; see [Cluster.DaemonSets].
+//   - To save memory, pods lose their commands, variables and mounts. Pods of ReplicaSets, StatefulSets and Jobs keep little more than
+//     their labels and their use of the node.
+//
+// # Side files
+//
+// A support bundle also has logs, manifests, empty archives and the files of other tools. Stored objects count in every folder, and take
+// precedence over a manifest of the same object. [Cluster.Notes] counts the skipped files. If a file cannot be read, its kind decides:
+//
+//   - A file that the caller names is an error. So is a file with stored DaemonSets, Nodes, Pods or ControllerRevisions, or with a name
+//     such as pods.json, and an archive that has added such objects.
+//   - A manifest, another list or another archive is skipped if the input has a DaemonSet with a UID. Otherwise it is an error.
+//   - Any other file is skipped.
+//
+// # Manifests
+//
+// A typo in a manifest would silently give a wrong prediction, so [Cluster.Manifests] and [Cluster.Typos] report unknown fields and values.
+// In files over 1 MiB, they check only the fields of DaemonSets. Input with Nodes is a dump and no manifest, so dsplan does not merge it.
+package dump
