@@ -1,0 +1,52 @@
+# Runs the gate, .ci/run.
+name: ci
+
+on:
+  push:
+    branches: [main]
+    tags: ["v[0-9]*"]
+  pull_request:
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ci-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  gate:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    # As root on Debian, the gate installs its browser and promtool, and runs the images in a chroot.
+    container:
+      image: golang:1.26-bookworm
+      options: --init --shm-size=1g
+      volumes:
+        - /usr/local/lib/android:/unused/android
+        - /usr/share/dotnet:/unused/dotnet
+    steps:
+      # The gate compiles Kubernetes several times, and a runner promises only 14 GB.
+      - name: Free disk space
+        run: |
+          find /unused/android /unused/dotnet -mindepth 1 -delete
+          df -h .
+      # The gate needs the commits of the pin and of earlier releases. It needs no branch, because .ci/install makes its own.
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      # The checkout belongs to the user of the runner. The second entry is for the fetch of .ci/install.
+      - name: Let git read the checkout
+        run: |
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
+          git config --global --add safe.directory "$GITHUB_WORKSPACE/.git"
+      - uses: mamba-org/setup-micromamba@f457c30a868e4760d3a6fcea5f25dc655b8edf39 # v3
+        with:
+          micromamba-version: 2.8.1-0
+          init-shell: none
+          generate-run-shell: false
+      # Without micromamba, the gate would skip tests and still pass.
+      - run: micromamba --version
+      - run: .ci/run
