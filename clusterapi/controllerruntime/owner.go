@@ -10,7 +10,12 @@ import (
 )
 
 // Owner is a custom resource that runs a pod on every eligible node. The controller reconciles it like a DaemonSet. Its
-// status must be a subresource.
+// status must be a subresource. It needs no finalizer, because its pods and revisions have an owner reference.
+//
+// The schema of the CRD must refuse values that the Go type cannot decode, because the controller never receives such an object.
+//
+// The controller creates no pods from a template with fields that are newer than its k8s.io/api. It looks for them in every field
+// under spec whose Go type is PodTemplateSpec or PodSpec. It does not look into lists and maps, or at smaller parts such as a Container.
 type Owner interface {
 	client.Object
 
@@ -19,7 +24,7 @@ type Owner interface {
 	// pods lose their owner and keep running.
 	//
 	// Nil means that the resource cannot be converted. Such a resource, or one with an invalid DaemonSet, keeps its pods
-	// and gets a Warning event with the reason InvalidSpec.
+	// and gets a Warning event with the reason InvalidSpec, at most every 30 minutes for each generation.
 	DaemonSet() *appsv1.DaemonSet
 
 	// SetDaemonSetStatus changes the status of the resource. The controller then writes the status to the API server.

@@ -52,8 +52,11 @@ type Options struct {
 // SetupWithManager adds a controller to a manager that is not started yet. It returns the Driver, which runs with the
 // manager.
 //
-// The cache of the manager needs less memory if it transforms pods, nodes, DaemonSets and ControllerRevisions with
-// trim.Object. All controllers of the manager share this cache.
+// The cache of the manager must contain all nodes, and all pods and ControllerRevisions in the namespaces of the DaemonSets. If a
+// selector hides a pod, the controller creates another one. Pull pods have none of the labels of the template.
+//
+// The cache needs less memory if it transforms pods, nodes, DaemonSets and ControllerRevisions with trim.Object. All
+// controllers of the manager share this cache, so use trim.Object only if the others need no more than it keeps.
 func SetupWithManager(mgr manager.Manager, options Options) (*clusterapi.Driver, error) {
 	options.Name = cmp.Or(options.Name, DefaultName)
 	if options.Driver.API != nil {

@@ -22,13 +22,15 @@ import (
 // Gate does one step for a node, such as a drain before its update, and reports whether the step is done. The outdated pod stays
 // until the node is prepared. The node then counts against maxUnavailable until it is released.
 //
-// The function must return soon. After false or an error, it is called again. The DaemonSet gets an error as the event FailedGate.
+// The function must return soon. After false, it is called again in two seconds, and after an error with the next retry.
+// The DaemonSet gets an error as the event FailedGate.
 // A step can be repeated even after it was done, so it must be idempotent. Calls for different DaemonSets can run in parallel.
 //
 // Each node for which a preparation has begun is released, also after a restart or an abort. That happens once its pod is
 // available, or at once in a hand-back. A node is also released without a working pod if the daemon was broken there before, or
 // if tolerateFailed covers it. A deleted node is not released. The nodes of a deleted DaemonSet keep the label
-// [steer.GateLabel] until it exists again.
+// [steer.GateLabel] until it exists again, and so do the nodes of a program that no longer has a Gate. Before you remove either,
+// let Config.Select return false, and wait until the condition Steered is false.
 type Gate func(ctx context.Context, step GateStep) (done bool, err error)
 
 // GateStep says what a [Gate] must do.

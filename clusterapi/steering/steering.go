@@ -14,6 +14,22 @@
 //
 // clientgo.Config has the same two fields. Other adapters and tests call [Configure]. Package steer makes the decisions, and lists
 // what differs from a controller. The permissions that a program needs are in docs/operators.md.
+//
+// # Policies and tools
+//
+// The commands status, approve, pause, resume, verdict, abort and retry of kubectl dsplan work with every policy. If the policy is
+// in Go or in an annotation of the program, the tools know only the phase and the next step, from the conditions. Outdated
+// nodes then have the reason [steer.ProgramDecides], and a simulation needs the policy in a file.
+//
+// If the policy is in [policy.Annotation], the tools also know why each node waits. Three rules then apply:
+//
+//   - The annotation must contain the whole policy, apart from a [Gate]. The tools see the Gate once it holds a node.
+//   - The policy needs keepSpec, because an abort otherwise writes the template against the operator.
+//   - [steer.ProgramAnnotation] must name Options.Program. Otherwise examples/steer claims the DaemonSet too, and both
+//     programs stop with the phase OtherProgram.
+//
+// The commands steer and hand-back are not for the DaemonSet of an operator. With [policy.Annotation] they still write, and a
+// hand-back then bypasses the Gate.
 package steering
 
 import (
@@ -39,7 +55,7 @@ type Options struct {
 	// Gate prepares each node before its update, and releases it afterwards. If it is nil, only a gate of the policy applies.
 	// A policy cannot have both.
 	Gate Gate
-	// Report receives the progress in each sync, for example for the status of a custom resource. The progress is nil if the
+	// Report receives the rollout status in each sync, for example for the status of a custom resource. It is nil if the
 	// DaemonSet is deleted, invalid or no longer selected. Most calls repeat the last value, so write only changes, and return soon. After an
 	// error, the sync is retried. Report can be nil. It is also called in a dry run, and the Gate is not.
 	Report func(ctx context.Context, key types.NamespacedName, progress *daemonset.Rollout) error

@@ -1,4 +1,24 @@
-// Command operator runs an agent on each node that a NodeAgent selects. See README.md.
+// Command operator runs an agent on each node that a NodeAgent selects. It creates the pods itself, as
+// docs/controllers.md explains. Apply the folder manifests, start the command with your kubeconfig, and create a NodeAgent:
+//
+//	apiVersion: agents.example.com/v1
+//	kind: NodeAgent
+//	metadata:
+//	  name: logs
+//	spec:
+//	  image: registry.example/logs:v1
+//	  nodeSelector: {kubernetes.io/os: linux}
+//	  updateStrategy: {type: RollingUpdate, rollingUpdate: {maxUnavailable: 10%}}
+//	  requests: # the last entry that matches a node takes effect
+//	    - resources: {cpu: 50m, memory: 64Mi}
+//	    - minCPU: 16
+//	      resources: {cpu: 200m, memory: 256Mi}
+//
+// "kubectl wait --for=condition=Ready nodeagent/logs" returns when all pods are updated and available. An invalid NodeAgent, for
+// example with "maxUnavailable: ten", keeps its pods and gets the Warning event InvalidSpec, which names the field.
+// The right to write a NodeAgent is the right to run pods in its namespace.
+//
+// "go generate ./..." writes the CRD and the deepcopy code. TestOperator in examples/e2e runs the operator on a real API server.
 package main
 
 import (

@@ -1,4 +1,27 @@
-// Command drivers is an operator that owns a native DaemonSet, and updates it with a canary and a gate. See README.md.
+// Command drivers is an operator that owns a native DaemonSet, and updates it with a canary and a gate, as docs/operators.md
+// explains. Apply the folder manifests, start the command with your kubeconfig, and create a Driver:
+//
+//	apiVersion: drivers.example.com/v1
+//	kind: Driver
+//	metadata:
+//	  name: gpu
+//	spec:
+//	  image: registry.example/gpu:v1
+//	  rollout: {approval: manual} # a rollout policy; without a canary, it gets one of one node
+//
+// If you change its image, one node updates, and the others wait for your decision:
+//
+//	kubectl get driver gpu        # the phase is AwaitingApproval
+//	kubectl dsplan status gpu
+//	kubectl dsplan approve gpu    # or: kubectl dsplan abort gpu
+//
+// After an abort, the canary keeps the new image until you change the image of the Driver again.
+//
+// The gate gives a node the label updating.drivers.example.com/gpu=true, which the node affinity of the driver's users should
+// exclude. It then waits for the pods with the label drivers.example.com/uses=gpu on that node. After the update, it sets
+// the node label to false.
+//
+// "go generate" writes the CRD and the deepcopy code. TestSteeringOperator in examples/e2e runs the operator on a real control plane.
 package main
 
 import (
