@@ -21,7 +21,9 @@ func main() {
 	limit := flags.Int("max-held", 1, "the most `nodes` that the program holds at the same time")
 	if flags.Parse(os.Args[1:]) != nil || *limit < 1 || flags.NArg() != 3 || len(validation.IsQualifiedName(flags.Arg(2))) > 0 {
 		log.Fatal("usage: drain NAMESPACE DAEMONSET GATE, where GATE is a label key such as example.com/drained\n" +
-			"Put -max-held=N first to hold up to N nodes at the same time. N must be 1 or more.")
+			"Put -max-held=N first to hold up to N nodes at the same time. N must be 1 or more.\n\n" +
+			"The program runs until a signal ends it. It logs errors of the API server, and tries again.\n" +
+			"Its exit status is 1 for wrong usage, or if it cannot use the kubeconfig.")
 	}
 	rules := clientcmd.NewDefaultClientConfigLoadingRules()
 	config, err := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, &clientcmd.ConfigOverrides{}).ClientConfig()

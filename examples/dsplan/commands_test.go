@@ -130,7 +130,7 @@ func TestCommandUsage(t *testing.T) {
 		out, err string // contained; empty means that there is none
 	}{
 		{"explain -h", "", []string{"explain", "-h"}, 0, "-node FILE", ""},
-		{"status -h", "", []string{"status", "-h"}, 0, "4 if a DaemonSet is stalled", ""},
+		{"status -h", "", []string{"status", "-h"}, 0, "4  a DaemonSet is Stalled", ""},
 		{"diff -h", "", []string{"diff", "-h"}, 0, "Replaced", ""},
 		{"diff, no manifest", "", []string{"diff", "-f", fleet}, 2, "", "dsplan: -with is missing"},
 		{"diff, no file", "", []string{"diff", "-with", fleet}, 2, "", "dsplan: -f is missing"},

@@ -39,6 +39,14 @@ type Program struct {
 	deprecatedFlags func(*options, *flag.FlagSet) // nil means none
 }
 
+// exitStatuses ends the help of each program.
+const exitStatuses = `
+Exit status:
+  0  SIGTERM or SIGINT has stopped the program; a second signal kills it before its syncs end
+  1  an error: the API server does not respond at the start, the program has lost its lease, or its configuration does not work
+  2  wrong usage
+`
+
 // Main runs the program with the signals and the output of the process, and returns the exit status. After the first
 // SIGTERM or SIGINT, the running syncs end. The second signal kills the process.
 func (p *Program) Main(args []string) int {
@@ -62,6 +70,7 @@ func (p *Program) Run(ctx context.Context, args []string, stdout, stderr io.Writ
 		fmt.Fprintf(stdout, "%[1]s %[2]s\n\nUsage: %[1]s [flags]\n\n", p.Name, p.Help)
 		flags.SetOutput(stdout)
 		flags.PrintDefaults()
+		fmt.Fprint(stdout, exitStatuses)
 		return 0
 	case err != nil:
 		fmt.Fprintf(stderr, "%s: %v; see -h for the flags\n", p.Name, err)

@@ -57,6 +57,7 @@ func (a *app) rootCommand() *cobra.Command {
 	root := &cobra.Command{
 		Use:               "kubectl-dsplan",
 		Short:             "Show, explain and control the rollouts of DaemonSets",
+		Long:              rootHelp,
 		Annotations:       map[string]string{cobra.CommandDisplayNameAnnotation: "kubectl dsplan"},
 		CompletionOptions: cobra.CompletionOptions{DisableDefaultCmd: true}, // the script of kubectl covers plugins
 		SilenceErrors:     true,

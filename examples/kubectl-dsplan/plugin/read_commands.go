@@ -34,7 +34,7 @@ func (a *app) diffCommand() *cobra.Command {
 func (a *app) simulateCommand() *cobra.Command {
 	cmd := a.newReader("simulate [NAME]", "Predict a rollout, without changing the cluster",
 		query{pods: allPods, events: true}, "text", "json", "yaml", "html").withSharedFlags()
-	cmd.Long = cmd.Short + ". A SHARE is a number from 0 to 1."
+	cmd.Long = cmd.Short + simulateHelp
 	cmd.Example = "  kubectl dsplan simulate agent --image main=registry.example/agent:v2 --stuck 0.05"
 	return cmd
 }

@@ -25,13 +25,7 @@ func (a *app) statusCommand() *cobra.Command {
 	s := &statusReader{reader: a.newReader("status [NAME]", "Show whether DaemonSets are complete, and what they wait for",
 		query{events: true}, "summary", "text", "json", "yaml")}
 	s.run = s.status
-	s.cmd.Long = s.cmd.Short + `.
-
-The exit status is 4 if a DaemonSet is stalled, 3 if one is progressing or waiting, and otherwise 0.
-It is 1 for an error, and 2 for wrong usage.
-
---watch also waits through pauses and for approvals. Its exit status is 3 after --timeout, 4 after a
-rejection or a return to the stable revision, and 1 if the DaemonSet is deleted.`
+	s.cmd.Long = s.cmd.Short + statusHelp
 	s.cmd.Example = "  kubectl dsplan status -A\n  kubectl dsplan status agent --watch --timeout 30m"
 	flags := s.cmd.Flags()
 	flags.BoolVarP(&s.watches, "watch", "w", false, "show the progress until the DaemonSet is complete or stalled")

@@ -16,16 +16,21 @@ func (a *app) writeCommands() []*cobra.Command {
 	simple := func(w writer, use, short string, decide decision) *cobra.Command {
 		return w.command(use, short, func(ctx context.Context, args []string) error { return w.change(ctx, args[0], decide) })
 	}
+	explained := func(cmd *cobra.Command, help string) *cobra.Command {
+		cmd.Long = cmd.Short + help
+		return cmd
+	}
 	inNamespace := writer{app: a, nodesOptional: true}
 	return []*cobra.Command{
-		a.steerCommand(),
+		explained(a.steerCommand(), steerHelp),
 		a.approveCommand(),
 		a.verdictCommand(),
-		simple(inNamespace, "pause NAME", "Pause the updates of a DaemonSet", control.Pause),
-		simple(inNamespace, "resume NAME", "End a pause", control.Resume),
-		simple(inNamespace, "abort NAME", "Reject the current revision until a retry, and end a pause; without keepSpec, restore the stable template", control.Abort),
-		simple(inNamespace, "retry NAME", "End the rejection of a revision that was aborted or rolled back", control.Retry),
-		simple(writer{app: a}, "hand-back NAME", "Remove the rollout policy, and return to rolling updates", control.HandBack),
+		explained(simple(inNamespace, "pause NAME", "Pause the updates of a DaemonSet", control.Pause), pauseHelp),
+		explained(simple(inNamespace, "resume NAME", "End a pause", control.Resume), resumeHelp),
+		explained(simple(inNamespace, "abort NAME",
+			"Reject the current revision until a retry, and end a pause; without keepSpec, restore the stable template", control.Abort), abortHelp),
+		explained(simple(inNamespace, "retry NAME", "End the rejection of a revision that was aborted or rolled back", control.Retry), retryHelp),
+		explained(simple(writer{app: a}, "hand-back NAME", "Remove the rollout policy, and return to rolling updates", control.HandBack), handBackHelp),
 	}
 }
 

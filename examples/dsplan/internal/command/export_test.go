@@ -44,3 +44,6 @@ var Outputs = map[string]any{
 
 // Version returns the version of a build.
 var Version = version
+
+// Commands returns the commands by name.
+var Commands = commands
