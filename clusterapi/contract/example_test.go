@@ -1,4 +1,4 @@
-package contract_test
+package contract_test //nolint:testableexamples // the example needs a *testing.T, so TestExampleHarness runs its harness
 
 import (
 	"testing"
@@ -16,7 +16,7 @@ import (
 )
 
 // This is a complete harness. The server is a simulated cluster, and its client stands for your implementation.
-func ExampleTest() { //nolint:testableexamples // it needs a *testing.T; TestExampleHarness runs it
+func ExampleTest() {
 	var t *testing.T // that of your test
 	contract.Test(t, exampleHarness)
 }
