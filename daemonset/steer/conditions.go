@@ -114,7 +114,7 @@ func recorded(o *Options, now time.Time) appsv1.DaemonSetCondition {
 	if !o.Record {
 		text.Reason = noRecord
 		text.Message = "Without a record, only the budget, the count of damaged nodes and the phase Complete are promised. " +
-			"The rollout can forget removed nodes, passed stages, used approvals and the way back. Allow the program to update controllerrevisions."
+			"The rollout can forget removed nodes, passed stages, used approvals and stable revisions. Allow the program to update controllerrevisions."
 	}
 	return text.As(Recorded, o.Record)
 }
