@@ -4,7 +4,7 @@
 version: "2"
 
 run:
-  timeout: 15m
+  timeout: 60m # the gate lints with the lowest priority, beside its tests
   allow-parallel-runners: true # several clones may be checked on one machine
 
 linters:

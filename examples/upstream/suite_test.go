@@ -82,7 +82,7 @@ func (s suite) copyFiles(t *testing.T) []string {
 func goTest(t *testing.T, env []string, files ...string) (map[string]string, error) {
 	t.Helper()
 	binary := filepath.Join(t.TempDir(), "suite.test")
-	build := exec.CommandContext(t.Context(), "go", append([]string{"test", "-c", "-vet=off", "-o", binary}, files...)...)
+	build := exec.CommandContext(t.Context(), "go", append([]string{"test", "-c", "-vet=off", "-ldflags=-s -w", "-o", binary}, files...)...)
 	message, err := build.CombinedOutput()
 	require.NoError(t, err, string(message))
 
