@@ -29,7 +29,7 @@ func (e runtimeEvent) writeTo(journal io.Writer) {
 	}
 }
 
-// tagWords returns the words of an image tag such as v2-3s-crash. They select behaviours, which the README lists.
+// tagWords returns the words of an image tag such as v2-3s-crash. They select behaviours, which docs/testing.md lists.
 func tagWords(image string) []string {
 	return strings.Split(image[strings.LastIndex(image, ":")+1:], "-")
 }

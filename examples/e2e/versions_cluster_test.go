@@ -81,7 +81,7 @@ func (c *versionCluster) requireVersion(want string) {
 	require.Regexp(c.t, "^"+regexp.QuoteMeta(want)+`\b`, version.GitVersion, "the folder must have the name of its version")
 }
 
-// takeOver turns off the stock controller as the README of examples/controller says, and starts that program.
+// takeOver turns off the stock controller as docs/replace.md says, and starts that program.
 func (c *versionCluster) takeOver() {
 	require.NoError(c.t, c.steer.Stop())
 	require.NoError(c.t, c.plane.SetControllers(controlplane.KubeadmControllers+",-daemonset"))
