@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/daemonplan/daemonplan/daemonset/plantest"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
@@ -56,6 +57,23 @@ total     20 nodes: 1 pod to create, 0 to delete
 total     20 nodes: 5 pods to create, 0 to delete
 # logging/log-shipper
 total     20 nodes: 0 pods to create, 2 to delete`, command)
+}
+
+// TestFleetAnswers compares whole outputs for the sample cluster, because the pages show only parts of them.
+func TestFleetAnswers(t *testing.T) {
+	for name, command := range map[string]string{
+		"plan":               "plan -o summary",
+		"status-node-agent":  "status -ds kube-system/node-agent",
+		"explain":            "explain -ds kube-system/node-agent worker-2 virtual-1",
+		"status-log-shipper": "status -ds logging/log-shipper",
+		"diff":               "diff -with testdata/changes/rollback.yaml",
+		"simulate":           "simulate -ds logging/log-shipper -image shipper=registry.example/logging/shipper:3.2.0 -seed 3",
+	} {
+		t.Run(name, func(t *testing.T) {
+			got := dsplan("", append(strings.Fields(command), "-f", fleet, "-now", "2026-03-10T12:00:00Z")...)
+			plantest.GoldenText(t, "testdata/fleet-answers/"+name+".txt", got.out)
+		})
+	}
 }
 
 func readPages(t *testing.T, files ...string) string {
