@@ -3,7 +3,7 @@ module github.com/daemonplan/daemonplan/examples/goldentest
 go 1.26.0
 
 require (
-	github.com/daemonplan/daemonplan v0.0.0-20261227071839-9d4039f7b256
+	github.com/daemonplan/daemonplan v0.0.0-20261227091029-4b0d5789fbed
 	k8s.io/api v0.37.2
 )
 
