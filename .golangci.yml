@@ -210,6 +210,10 @@ linters:
       - path: ^(daemonset/policy_(next|method)|rollout/(record|released)_test)\.go$
         linters: [staticcheck]
         text: Only package daemonset needs it
+      # The libraries support Kubernetes v0.35, which lacks the replacements of these two.
+      - path-except: ^examples/
+        linters: [staticcheck]
+        text: '^SA1019: .*(/util/dump\.ForHash|v1\.FieldsV1\)\.Raw) is deprecated'
       # A command has a clock, a context and an output of its own.
       - path: ^examples/
         linters: [forbidigo]
