@@ -210,7 +210,7 @@ linters:
       - path: ^(daemonset/policy_(next|method)|rollout/(record|released)_test)\.go$
         linters: [staticcheck]
         text: Only package daemonset needs it
-      # The libraries support Kubernetes v0.35, which lacks the replacements of these two.
+      # dump.ForHash and FieldsV1.Raw are deprecated in v0.37. The libraries also support v0.35, which has no replacement for them.
       - path-except: ^examples/
         linters: [staticcheck]
         text: '^SA1019: .*(/util/dump\.ForHash|v1\.FieldsV1\)\.Raw) is deprecated'

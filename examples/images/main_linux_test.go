@@ -26,6 +26,7 @@ import (
 // TestImages builds and pushes the images for this machine, and runs their programs. With DAEMONPLAN_ALL_ARCHITECTURES=1, it
 // also checks the other images.
 func TestImages(t *testing.T) {
+	t.Setenv("CGO_ENABLED", "1") // the images must be static in any environment
 	o := withRegistry(t, registry.New(registry.Logger(log.New(io.Discard, "", 0))))
 	if os.Getenv("DAEMONPLAN_ALL_ARCHITECTURES") != "" {
 		o.architectures = []string{"amd64", "arm64"}

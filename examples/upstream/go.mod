@@ -168,7 +168,6 @@ replace (
 )
 
 // The Kubernetes module points at its staging folders, which only its own work tree has.
-// Require them above in the versions that the workspace selects. Otherwise .ci/run compiles Kubernetes twice.
 replace (
 	k8s.io/api => k8s.io/api v0.37.2
 	k8s.io/apiextensions-apiserver => k8s.io/apiextensions-apiserver v0.37.2
