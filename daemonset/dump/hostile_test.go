@@ -3,6 +3,7 @@ package dump_test
 import (
 	"fmt"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -22,13 +23,17 @@ func billionLaughs() string {
 	return text
 }
 
-func TestHostileFiles(t *testing.T) {
-	const kib = 1 << 10
-	tests := []struct {
-		name, why string
-		give      string
-		want      string
-	}{
+const kib = 1 << 10
+
+// hostileFile is a small file that could take much time or memory to read.
+type hostileFile struct {
+	name, why string
+	give      string
+	want      string // part of the error
+}
+
+func hostileFiles() []hostileFile {
+	return []hostileFile{
 		{"aliases of aliases", "there would be billions of values", billionLaughs(), "line 6: aliases expand to more than 35 KiB"},
 		{
 			"aliases of a long string", "there are few values, but they have hundreds of gigabytes",
@@ -72,18 +77,41 @@ func TestHostileFiles(t *testing.T) {
 		{"zeros", "", strings.Repeat("\x00", kib*kib), "is not YAML, JSON, gzip, tar or zip"},
 		{"high bytes", "", strings.Repeat("\xc3\x28", 256*kib), "invalid"},
 	}
-	for _, tt := range tests {
+}
+
+func TestHostileFiles(t *testing.T) {
+	for _, tt := range hostileFiles() {
 		t.Run(tt.name, func(t *testing.T) {
 			var before, after runtime.MemStats
 			runtime.ReadMemStats(&before)
-			start := time.Now() //nolint:forbidigo // the refusal must be quick
 			err := (&dump.Cluster{}).Read("dump", strings.NewReader(tt.give))
 			runtime.ReadMemStats(&after)
 			require.ErrorContains(t, err, tt.want, tt.why)
 			assert.Less(t, len(err.Error()), 300, "the message does not repeat the file")
-			// The limits are high, because machines differ. Without protection, time and memory grow without limit.
-			assert.Less(t, time.Since(start), 20*time.Second) //nolint:forbidigo // as above
 			assert.Less(t, after.TotalAlloc-before.TotalAlloc, uint64(512*kib*kib))
+		})
+	}
+}
+
+// BenchmarkHostileFiles fails if refusing a file takes 20 times as long as reading one megabyte of pods.
+// It compares the shortest times, because other programs only make a read slower. .ci/run calls it.
+func BenchmarkHostileFiles(b *testing.B) {
+	path, _ := writePods(b, "yaml", 1e6)
+	for _, tt := range hostileFiles() {
+		b.Run(tt.name, func(b *testing.B) {
+			defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // more cores would speed up only the harmless file
+			var harmless, hostile []time.Duration
+			for b.Loop() {
+				start := b.Elapsed()
+				_, err := dump.Load(path)
+				require.NoError(b, err)
+				middle := b.Elapsed()
+				require.ErrorContains(b, (&dump.Cluster{}).Read("dump", strings.NewReader(tt.give)), tt.want)
+				harmless, hostile = append(harmless, middle-start), append(hostile, b.Elapsed()-middle)
+			}
+			ratio := slices.Min(hostile).Seconds() / slices.Min(harmless).Seconds()
+			b.ReportMetric(ratio, "hostile/harmless")
+			assert.Less(b, ratio, 20.0, tt.why)
 		})
 	}
 }
