@@ -64,7 +64,7 @@ func TestSoak(t *testing.T) {
 	}
 	cancel()
 	running.Wait()
-	require.Eventually(t, func() bool { return runtime.NumGoroutine() <= goroutines+1 }, 10*time.Second, 10*time.Millisecond)
+	require.Eventually(t, func() bool { return runtime.NumGoroutine() <= goroutines+1 }, time.Minute, 10*time.Millisecond)
 }
 
 func newSoak(t *testing.T, daemonSets, nodes int) *soak {

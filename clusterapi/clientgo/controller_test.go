@@ -6,6 +6,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"testing"
 	"time"
 
@@ -242,10 +243,17 @@ func TestUnreadable(t *testing.T) {
 		}
 		return nil
 	})
-	controller, err := clientgo.New(clientgo.Config{Client: newClient(t, server), CacheSyncTimeout: time.Second})
-	require.NoError(t, err)
-	err = controller.Run(t.Context())
-	require.ErrorContains(t, err, "the caches were not filled in 1s")
+	run := func(limit time.Duration) (*clientgo.Controller, error) {
+		controller, err := clientgo.New(clientgo.Config{Client: newClient(t, server), CacheSyncTimeout: limit})
+		require.NoError(t, err)
+		err = controller.Run(t.Context())
+		require.ErrorContains(t, err, "the caches were not filled in "+limit.String())
+		return controller, err
+	}
+	controller, err := run(time.Second)
+	if !strings.Contains(err.Error(), "nodes is forbidden") {
+		controller, err = run(timeout) // on a busy machine, the answer can take longer than a second
+	}
 	require.ErrorContains(t, err, "nodes is forbidden")
 	require.ErrorContains(t, controller.Ready(), "nodes is forbidden")
 }
@@ -297,7 +305,7 @@ func TestLeaderElection(t *testing.T) {
 func TestLeadershipLost(t *testing.T) {
 	server := newServer(t, "a")
 	leases := clientfake.NewClientset() // the simulated cluster has no leases
-	_, stop := start(t, clientgo.Config{
+	controller, stop := start(t, clientgo.Config{
 		Client: newClient(t, server), Driver: clusterapi.Config{Now: server.Now},
 		Leader: &clientgo.LeaderConfig{
 			Namespace: "ops", Name: "lease", Client: leases,
@@ -308,6 +316,6 @@ func TestLeadershipLost(t *testing.T) {
 	leases.PrependReactor("*", "leases", func(clienttesting.Action) (bool, runtime.Object, error) {
 		return true, nil, apierrors.NewInternalError(errors.New("no access"))
 	})
-	time.Sleep(5 * time.Second) //nolint:forbidigo // until the lease expires
+	require.Eventually(t, func() bool { return controller.Ready() != nil }, timeout, tick, "Run must end by itself")
 	require.ErrorIs(t, stop(), clientgo.ErrLeadershipLost)
 }

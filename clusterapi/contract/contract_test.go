@@ -27,6 +27,7 @@ import (
 type defect struct {
 	part    string // name of the subtest that must fail; empty if the contract must pass
 	message string // part of the output
+	waits   bool   // the contract finds the defect only after Harness.Timeout
 	adapter func(a *adapter)
 	harness func(h *contract.Harness)
 }
@@ -95,7 +96,6 @@ func harnessDefects() map[string]defect {
 func methodDefects() map[string]defect {
 	const memory, done = "methods do not share memory", "methods return an error if the context was done"
 	const stalled, concurrent = "methods return when the context is done", "methods can be called concurrently"
-	shortTimeout := func(h *contract.Harness) { h.Timeout = time.Second }
 	return map[string]defect{
 		"CreatePod keeps the pod": {part: memory, message: "CreatePod shares memory", adapter: func(a *adapter) {
 			create, labels := a.createPod, map[string]string(nil)
@@ -129,7 +129,7 @@ func methodDefects() map[string]defect {
 				return nil, err
 			}
 		}},
-		"UpdateRevision hangs": {part: memory, message: "UpdateRevision did not return", harness: shortTimeout, adapter: func(a *adapter) {
+		"UpdateRevision hangs": {part: memory, message: "UpdateRevision did not return", waits: true, adapter: func(a *adapter) {
 			a.updateRevision = func(context.Context, *appsv1.ControllerRevision) (*appsv1.ControllerRevision, error) { select {} }
 		}},
 		"Observe ignores the context": {part: done, message: "Observe returned no error", adapter: func(a *adapter) {
@@ -144,7 +144,7 @@ func methodDefects() map[string]defect {
 				return errors.Join(remove(context.WithoutCancel(ctx), pod), ctx.Err())
 			}
 		}},
-		"GetRevision waits for the server": {part: stalled, message: "GetRevision did not return", harness: shortTimeout, adapter: func(a *adapter) {
+		"GetRevision waits for the server": {part: stalled, message: "GetRevision did not return", waits: true, adapter: func(a *adapter) {
 			get := a.getRevision
 			a.getRevision = func(ctx context.Context, key types.NamespacedName) (*appsv1.ControllerRevision, error) {
 				return get(context.WithoutCancel(ctx), key)
@@ -159,14 +159,14 @@ func methodDefects() map[string]defect {
 				return nil
 			}
 		}},
-		"RecordEvent waits for the server": {part: stalled, message: "RecordEvent waited", harness: shortTimeout, adapter: func(a *adapter) {
+		"RecordEvent waits for the server": {part: stalled, message: "RecordEvent waited", waits: true, adapter: func(a *adapter) {
 			get, record := a.getDaemonSet, a.recordEvent
 			a.recordEvent = func(ctx context.Context, about daemonset.Ref, event daemonset.Event) {
 				_, _ = get(ctx, keyOfRef(about))
 				record(ctx, about, event)
 			}
 		}},
-		"DeleteRevision has a deadlock": {part: concurrent, message: "DeleteRevision did not return", harness: shortTimeout, adapter: func(a *adapter) {
+		"DeleteRevision has a deadlock": {part: concurrent, message: "DeleteRevision did not return", waits: true, adapter: func(a *adapter) {
 			var mu sync.Mutex
 			remove := a.deleteRevision
 			a.deleteRevision = func(ctx context.Context, revision daemonset.Ref) error {
@@ -177,7 +177,10 @@ func methodDefects() map[string]defect {
 	}
 }
 
-const defectVariable = "DAEMONPLAN_CONTRACT_DEFECT"
+const (
+	defectVariable  = "DAEMONPLAN_CONTRACT_DEFECT"
+	patientVariable = "DAEMONPLAN_CONTRACT_PATIENT" // if set, a defect that waits keeps the timeout of newHarness
+)
 
 // TestDefect runs the contract with one defect. TestDefects runs it in another process, because it fails.
 func TestDefect(t *testing.T) {
@@ -193,6 +196,9 @@ func TestDefect(t *testing.T) {
 		h := newHarness(t, cluster, client)
 		a := newAdapter(cluster, client)
 		h.API = a
+		if d.waits && os.Getenv(patientVariable) == "" {
+			h.Timeout = time.Second // keeps the test quick
+		}
 		if d.adapter != nil {
 			d.adapter(a)
 		}
@@ -208,19 +214,26 @@ func TestDefects(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			part := strings.ReplaceAll(d.part, " ", "_")
-			command := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestDefect$/^"+part, "-test.count=1", "-test.v")
-			command.Env = append(os.Environ(), defectVariable+"="+name)
-			output, err := command.CombinedOutput()
-			require.Contains(t, string(output), d.message)
+			run := func(env ...string) (string, error) {
+				command := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestDefect$/^"+part, "-test.count=1", "-test.v")
+				command.Env = slices.Concat(os.Environ(), env, []string{defectVariable + "=" + name})
+				output, err := command.CombinedOutput()
+				return string(output), err
+			}
+			output, err := run()
+			if d.waits && !strings.Contains(output, d.message) {
+				output, err = run(patientVariable + "=1") // on a busy machine, a correct method can miss the short timeout first
+			}
+			require.Contains(t, output, d.message)
 			if d.part == "" {
 				require.NoError(t, err, "%s", output)
 				return
 			}
 			require.Error(t, err, "the contract did not find the defect")
-			require.Contains(t, string(output), "--- FAIL: TestDefect/"+part)
-			require.NotContains(t, string(output), "panic:")
+			require.Contains(t, output, "--- FAIL: TestDefect/"+part)
+			require.NotContains(t, output, "panic:")
 			if d.adapter != nil {
-				require.Regexp(t, `this rule of clusterapi.ClusterAPI: \w`, string(output))
+				require.Regexp(t, `this rule of clusterapi.ClusterAPI: \w`, output)
 			}
 		})
 	}

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"slices"
 	"strings"
-	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -13,7 +12,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/daemonplan/daemonplan/clusterapi/contract"
 	"github.com/daemonplan/daemonplan/clusterapi/fake"
 	"github.com/daemonplan/daemonplan/daemonset"
 )
@@ -244,7 +242,7 @@ func updateDefects() map[string]defect {
 			a.updateRevision = before(a.updateRevision, func(r *appsv1.ControllerRevision) { r.ResourceVersion = "" })
 		}},
 		"UpdateRevision retries conflicts": {
-			part: revisions, message: context.DeadlineExceeded.Error(), harness: func(h *contract.Harness) { h.Timeout = time.Second },
+			part: revisions, message: "old resource version returned context deadline exceeded", waits: true,
 			adapter: func(a *adapter) {
 				update := a.updateRevision
 				a.updateRevision = func(ctx context.Context, revision *appsv1.ControllerRevision) (*appsv1.ControllerRevision, error) {

@@ -45,7 +45,7 @@ func TestEachNoteIsPublished(t *testing.T) {
 		select {
 		case got := <-sink:
 			require.Equal(t, note, got)
-		case <-time.After(10 * time.Second): //nolint:forbidigo // the real recorder uses the real clock
+		case <-time.After(timeout): //nolint:forbidigo // the real recorder uses the real clock
 			t.Fatal("no event was written")
 		}
 	}

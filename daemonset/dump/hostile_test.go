@@ -79,6 +79,7 @@ func hostileFiles() []hostileFile {
 	}
 }
 
+// TestHostileFiles checks the error and the memory. BenchmarkHostileFiles checks the time.
 func TestHostileFiles(t *testing.T) {
 	for _, tt := range hostileFiles() {
 		t.Run(tt.name, func(t *testing.T) {
@@ -88,6 +89,7 @@ func TestHostileFiles(t *testing.T) {
 			runtime.ReadMemStats(&after)
 			require.ErrorContains(t, err, tt.want, tt.why)
 			assert.Less(t, len(err.Error()), 300, "the message does not repeat the file")
+			// The limit is high, because builds differ. Without protection, the memory grows without limit.
 			assert.Less(t, after.TotalAlloc-before.TotalAlloc, uint64(512*kib*kib))
 		})
 	}
