@@ -44,6 +44,9 @@ type Record struct {
 	Passed int       `json:"passed,omitempty"` // the number of passed stages
 	Opened time.Time `json:"opened,omitzero"`  // when the open stage began
 
+	HadNodes  bool `json:"hadNodes,omitempty"`  // a node has needed the revision, which is on trial
+	NoneWaits bool `json:"noneWaits,omitempty"` // no node has waited for the open stage, so the revision needs no approval
+
 	Chosen []Digest `json:"chosen,omitempty"` // the members of stages without a selector, including removed nodes
 	Failed []Digest `json:"failed,omitempty"` // the failed nodes, while they reach Rules.MaxFailed
 	Early  []Digest `json:"early,omitempty"`  // nodes whose broken pod was deleted before their turn, until they have a pod
@@ -136,7 +139,7 @@ func (r *Record) Equal(o *Record) bool { //nolint:cyclop // one list of fields, 
 		r.Stable == o.Stable && r.Previous == o.Previous &&
 		slices.Equal(r.Rejected, o.Rejected) && r.Orders == o.Orders && r.Retried == o.Retried &&
 		r.Undone == o.Undone && slices.Equal(r.UndoneOn, o.UndoneOn) &&
-		r.Stages == o.Stages && r.Passed == o.Passed && r.Opened.Equal(o.Opened) &&
+		r.Stages == o.Stages && r.Passed == o.Passed && r.Opened.Equal(o.Opened) && r.HadNodes == o.HadNodes && r.NoneWaits == o.NoneWaits &&
 		sameSet(r.Chosen, o.Chosen) && sameSet(r.Failed, o.Failed) && sameSet(r.Early, o.Early) && sameSet(r.PodRemoved, o.PodRemoved) &&
 		sameMap(r.Pools, o.Pools, sameSet) && sameSet(r.Baked, o.Baked) && sameMap(r.Failures, o.Failures, sameReason) &&
 		sameSet(r.Sick, o.Sick) && sameSet(r.Suspects, o.Suspects) && sameSet(r.Tolerated, o.Tolerated) &&

@@ -70,6 +70,11 @@
 // worked or failed, and the update must not have failed. If other nodes still lack the revision, all stages must have passed, and no
 // partition, pause or window may stop the update. Those nodes update later, as in an undo.
 //
+// New nodes get the new template at once, so all pods can be updated only because the old nodes have left. The revision then still needs
+// its stages and its approval, and a pause or a partition must end. Until then, the update is not complete, and can be aborted. If no node
+// has waited for the first stage, as in a cluster of one node, the revision needs the bake time and the verdict, but no approval.
+// An update that has had no node is complete, but its revision is not stable. Its stages begin with the first node.
+//
 // An undo is an update to the stable revision, or to the stable one before it. The latter is stable again from the start of the undo.
 // Once a revision is stable, its failures are forgotten, and it is never rolled back.
 //
