@@ -110,7 +110,7 @@ func TestSickNodeHidesNoBadRelease(t *testing.T) {
 	l.release("v2")
 	l.run(10 * time.Minute)
 	require.True(t, l.rollback)
-	require.Contains(t, l.stalled[0], "crashed recently: n01.")
+	require.Contains(t, l.stalled[0], "failed on n01, and")
 	l.stalled = nil
 	l.requireUnattended("Sick=n00")
 }

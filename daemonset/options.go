@@ -70,6 +70,9 @@ type Options struct {
 	// NoNodeReports makes Compute leave out Plan.Nodes, as a Planner does, which saves time. The rest of the plan stays the same.
 	// Packages that need the reports, such as simulate and steer, ignore it.
 	NoNodeReports bool
+	// KubectlFlags ends each kubectl command that a message advises, as in "--context=prod". Tools that show a plan set it, so that a
+	// copied command cannot reach another cluster. The text must be quoted for a shell. Controllers leave it empty.
+	KubectlFlags string
 }
 
 func (o Options) burst() int {

@@ -14,20 +14,23 @@ import (
 //  4. storeRecord adds what the plan itself does, and writes the result.
 
 // withOrder returns a stored record with the order applied, unless the record has it already. The hash is that of its revision.
-func withOrder(r rollout.Record, hash string, o order) rollout.Record {
+func (h *history) withOrder(r rollout.Record, hash string, o order) rollout.Record {
 	beginUndo(&r, hash) // older programs took this step only at the end of the undo
 	if o == (order{}) || o.number <= r.Orders {
 		return r
 	}
 	if r.Orders = o.number; o.rejects {
+		if o.hash == hash && !slices.Contains(r.Rejected, hash) {
+			r.Undone, r.UndoneOn = hash, failedNodes(&r)
+		}
 		reject(&r, o.hash)
 		return r
 	}
-	if o.hash == hash && slices.Contains(r.Rejected, hash) { // the attempt continues, and no pod can clear a failed node that was removed
+	if slices.Contains(r.Rejected, hash) && h.sameRelease(hash, o.hash) { // the attempt continues, and no pod can clear a failed node that was removed
 		r.Retried = r.Retried || len(r.Failed) > 0
 		r.Failed, r.Failures, r.Undone, r.UndoneOn = nil, nil, "", nil
 	}
-	r.Rejected = withoutHash(r.Rejected, o.hash)
+	r.Rejected = h.withoutRelease(r.Rejected, o.hash)
 	return r
 }
 
@@ -47,6 +50,12 @@ func (a *attempt) firstRecord() rollout.Record {
 		r = a.newRecord(&r)
 	}
 	beginUndo(&r, a.hashes...) // the stored record can be on an equal revision
+	if a.restarted && !a.ds.restoresStable && !slices.Contains(r.Rejected, a.revision.Hash) {
+		// The history limit deletes the older revisions of the release first. Only the newest restart is listed, to leave room for other releases.
+		r.Rejected = a.history.withoutRelease(r.Rejected, a.rejected)
+		reject(&r, a.revision.Hash)
+		reject(&r, a.rejected)
+	}
 	r.Attempt = a.revision.Number
 	state := a.state
 	state.Resume(r)
@@ -65,6 +74,7 @@ func (a *attempt) newRecord(last *rollout.Record) rollout.Record {
 	beginUndo(&r, a.hashes...)
 	if slices.Contains(a.hashes, r.Stable) || a.rejected != "" {
 		r.Undone, r.UndoneOn = a.undoneRelease()
+		r.Cause = last.Cause
 	}
 	r.Opened = a.findStart(&r)
 	if a.canRecord() { // otherwise each plan would begin the attempt again, and excuse the nodes that are down
@@ -106,6 +116,7 @@ func (a *attempt) storeRecord(plan *Plan) {
 	} else if a.givesUp {
 		a.planRollback(plan)
 	}
+	r.Cause = a.nextCause(&r)
 	a.next = r
 	a.planRecord(plan, &a.next)
 }
@@ -133,6 +144,11 @@ func reject(r *rollout.Record, hash string) {
 
 func withoutHash(hashes []string, hash string) []string {
 	return slices.DeleteFunc(slices.Clone(hashes), func(h string) bool { return h == hash })
+}
+
+// withoutRelease returns the hashes that belong to other releases.
+func (h *history) withoutRelease(hashes []string, hash string) []string {
+	return slices.DeleteFunc(slices.Clone(hashes), func(other string) bool { return h.sameRelease(other, hash) })
 }
 
 // startingCreates returns the nodes on which a create starts the update.

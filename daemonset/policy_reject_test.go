@@ -114,7 +114,7 @@ func TestRejectedPodsReturnWithinTheBudget(t *testing.T) {
 			}
 			l.join("new")
 			l.run(time.Minute)
-			l.requirePhase(rejected, "Revision "+bad+" is rejected. The pods have the stable revision")
+			l.requirePhase(rejected, "Revision "+bad+" is rejected. A user has aborted it. The pods have the stable revision")
 			require.Len(t, l.nodesWith("v1"), 7)
 			require.Len(t, l.planner.Snapshot().Objects.Revisions, 2)
 			require.False(t, l.rollback)
@@ -223,7 +223,7 @@ func TestOnlyRollbackWithKeepSpecRejects(t *testing.T) {
 			l.crashImages("v2")
 			l.release("v2")
 			l.run(time.Hour)
-			l.requirePhase(rejected, "failed on n00, and is rejected. The pods have the stable", "daemonplan.dev/order='1 retry ")
+			l.requirePhase(rejected, "failed on n00, and is rejected.", "The pods have the stable", "daemonplan.dev/order='1 retry ")
 			require.False(t, l.rollback)
 			require.Len(t, l.nodesWith("v1"), 4)
 		})
@@ -259,7 +259,7 @@ func TestRollbackNamesTheDeployTool(t *testing.T) {
 			l.run(10 * time.Second)
 		}
 		require.Equal(t, operation == "Apply", strings.Contains(l.plan.Rollback.Event.Note, "managed by "+manager), l.plan.Rollback.Event.Note)
-		require.True(t, strings.HasSuffix(l.plan.Rollout.Message, "--to-revision=1"), "a plain undo would select the failed revision")
+		require.True(t, strings.HasSuffix(l.plan.Rollout.Message, "dsplan abort --namespace demo agent "+l.plan.Revision.Hash), l.plan.Rollout.Message)
 	}
 }
 

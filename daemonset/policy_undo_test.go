@@ -132,7 +132,7 @@ func TestNoAdviceToUndoIntoABadRevision(t *testing.T) {
 		pull.Status, pull.CreationTimestamp.Time = pullError("ErrImagePull", "not found"), pull.CreationTimestamp.Add(-time.Minute)
 		l.putPod(pull)
 		l.requirePhase(rollout.Phase(rollout.PullFailed), "remove prePull")
-		require.NotContains(t, l.plan.Rollout.Message, "undo")
+		require.Zero(t, l.plan.Rollout.Next)
 	})
 	t.Run("deleted stable revision", func(t *testing.T) {
 		l := newTimeline(t, 4, 1, "maxFailed: {pods: 1, deadline: 5m}")
@@ -142,7 +142,7 @@ func TestNoAdviceToUndoIntoABadRevision(t *testing.T) {
 		l.run(time.Minute)
 		l.release("v3")
 		l.run(time.Minute)
-		l.requirePhase(rollout.Phase(rollout.TooManyFailed), "--to-revision=1")
+		l.requirePhase(rollout.Phase(rollout.TooManyFailed), "dsplan abort --namespace demo agent "+l.plan.Revision.Hash)
 		l.planner.RemoveRevision(types.NamespacedName{Namespace: "demo", Name: stable})
 		l.requirePhase(rollout.Phase(rollout.TooManyFailed), "deploy a template that works")
 	})

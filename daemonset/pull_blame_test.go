@@ -124,7 +124,7 @@ func TestOnlyALastingImageErrorRollsBack(t *testing.T) {
 		require.Contains(t, l.plan.Rollout.Message, "Node n00 cannot pull v2 (")
 		require.NotContains(t, l.plan.Rollout.Message, "failed to resolve")
 		l.run(4 * time.Minute)
-		l.requirePhase(pullFailed, "rollout undo")
+		l.requirePhase(pullFailed, "kubectl dsplan abort --namespace demo agent "+l.plan.Revision.Hash)
 		require.False(t, l.rollback)
 		require.Equal(t, l.now.Add(10*time.Second), l.plan.NextChange)
 		l.run(10 * time.Second)

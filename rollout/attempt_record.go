@@ -21,6 +21,8 @@ const RecordVersion = 1
 // is a convenient number. From then on, it does not matter if a deploy tool removes the annotation, or brings back an older one.
 // A malformed order is ignored, and the status says so.
 //
+// An order also applies to the revisions that differ from HASH only by a restart.
+//
 // An order changes Record.Rejected. Record.Orders has the last number.
 const OrderAnnotation = "daemonplan.dev/order"
 
@@ -39,6 +41,7 @@ type Record struct {
 	Retried  bool     `json:"retried,omitempty"`  // a retry came while nodes had failed, so the attempt is not rolled back again
 	Undone   string   `json:"undone,omitempty"`   // the release that failed or was rejected, until the next release begins
 	UndoneOn []string `json:"undoneOn,omitempty"` // the names of the first nodes on which it failed
+	Cause    string   `json:"cause,omitempty"`    // why the first node of Failures or UndoneOn failed, such as CrashLoopBackOff
 
 	Stages Digest    `json:"stages"`           // of Rules.Stages
 	Passed int       `json:"passed,omitempty"` // the number of passed stages
@@ -138,7 +141,7 @@ func (r *Record) Equal(o *Record) bool { //nolint:cyclop // one list of fields, 
 	return r.Version == o.Version && r.Attempt == o.Attempt && r.Started.Equal(o.Started) &&
 		r.Stable == o.Stable && r.Previous == o.Previous &&
 		slices.Equal(r.Rejected, o.Rejected) && r.Orders == o.Orders && r.Retried == o.Retried &&
-		r.Undone == o.Undone && slices.Equal(r.UndoneOn, o.UndoneOn) &&
+		r.Undone == o.Undone && slices.Equal(r.UndoneOn, o.UndoneOn) && r.Cause == o.Cause &&
 		r.Stages == o.Stages && r.Passed == o.Passed && r.Opened.Equal(o.Opened) && r.HadNodes == o.HadNodes && r.NoneWaits == o.NoneWaits &&
 		sameSet(r.Chosen, o.Chosen) && sameSet(r.Failed, o.Failed) && sameSet(r.Early, o.Early) && sameSet(r.PodRemoved, o.PodRemoved) &&
 		sameMap(r.Pools, o.Pools, sameSet) && sameSet(r.Baked, o.Baked) && sameMap(r.Failures, o.Failures, sameReason) &&

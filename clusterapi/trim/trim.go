@@ -103,7 +103,7 @@ func trimPod(pod *corev1.Pod) *corev1.Pod {
 	if pod.Spec.NodeName == "" && pod.Spec.Affinity != nil {
 		trimmed.Spec.Affinity = &corev1.Affinity{NodeAffinity: pod.Spec.Affinity.NodeAffinity}
 	}
-	trimmed.Status.Phase, trimmed.Status.Reason = pod.Status.Phase, pod.Status.Reason
+	trimmed.Status.Phase, trimmed.Status.Reason, trimmed.Status.Message = pod.Status.Phase, pod.Status.Reason, pod.Status.Message
 	trimmed.Status.InitContainerStatuses = statuses(pod.Status.InitContainerStatuses)
 	trimmed.Status.ContainerStatuses = statuses(pod.Status.ContainerStatuses)
 	for _, c := range pod.Status.Conditions {

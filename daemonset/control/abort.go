@@ -24,8 +24,12 @@ import (
 // or current.
 //
 // [Change.Patch] does all this in one request. Use [Change.AfterOrder] if a deploy tool or an operator manages the DaemonSet.
-func Abort(s daemonset.Snapshot) (Change, error) {
-	plan, err := planOf(s)
+func Abort(s daemonset.Snapshot) (Change, error) { return AbortRevision(s, "") }
+
+// AbortRevision is [Abort] for a command that can run late. Unless expected is empty, it must be the hash of the revision that the
+// DaemonSet has, or of the rejected one that it restarts.
+func AbortRevision(s daemonset.Snapshot, expected string) (Change, error) {
+	plan, err := planFor(s, expected)
 	if err != nil {
 		return Change{}, err
 	}
@@ -46,7 +50,7 @@ func Abort(s daemonset.Snapshot) (Change, error) {
 	if err != nil {
 		return Change{}, err
 	}
-	c.Message += " Revision " + hash + " is rejected: it updates no further node until you run kubectl dsplan retry."
+	c.Message += " Revision " + hash + " is rejected: it updates no further node until you retry it."
 	paused := c.clone()
 	if err := c.endPause(); err != nil {
 		return Change{}, err
@@ -73,7 +77,7 @@ func (c *Change) keepTemplate(stable string) error {
 	c.Message = "The template stays, and the pods return to the stable revision " + stable + "."
 	if steer.FollowerOf(c.basis) == steer.BySteering {
 		c.Message = "The template stays."
-		c.warn("With steering, the updated pods stay, and new pods still get this template. Go back with your deploy tool.")
+		c.warn("With steering, no pod returns to the stable revision, and new pods still get this template. Go back with your deploy tool.")
 	}
 	return checkFollowed(c.basis)
 }
@@ -95,10 +99,8 @@ func (c *Change) restoreTemplate(stable *appsv1.ControllerRevision, hash, tool s
 }
 
 func stableRevision(o *daemonset.Objects, plan *daemonset.Plan) (*appsv1.ControllerRevision, error) {
-	r, undo := plan.Rollout, "choose a revision with kubectl rollout history and kubectl rollout undo"
-	if requestsKeepSpec(o.DaemonSet, plan) || deploytool.Of(&o.DaemonSet.ObjectMeta, "spec", "template") != "" {
-		undo = "deploy a template that works"
-	}
+	const undo = "deploy a template that works"
+	r := plan.Rollout
 	switch {
 	case r == nil:
 		return nil, errors.New("the stable revision is unknown without a rollout policy; " + undo)
@@ -106,7 +108,7 @@ func stableRevision(o *daemonset.Objects, plan *daemonset.Plan) (*appsv1.Control
 		return nil, errors.New("the stable revision is unknown, because no readable record names one; " + undo)
 	case r.IsRejected(): // the plan can be for the stable revision, but the template is not
 	case r.WayBack && r.Phase == rollout.Phase(rollout.Paused):
-		return nil, fmt.Errorf("the stable revision %s is already current; to let its pods return, run kubectl dsplan resume", r.Stable)
+		return nil, fmt.Errorf("the stable revision %s is already current; to let its pods return, resume the update", r.Stable)
 	case r.Stable == plan.Revision.Hash, slices.Contains(plan.EqualHashes, r.Stable):
 		return nil, fmt.Errorf("the stable revision %s is already current, and the phase is %s; to go back further, %s", r.Stable, r.Phase, undo)
 	}

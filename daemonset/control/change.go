@@ -17,6 +17,7 @@ import (
 )
 
 // Change is one request for the DaemonSet, or one for each of its Pods. Its texts can contain text from the cluster, so escape them for a terminal.
+// They advise no command, because only the caller knows the flags that select its cluster.
 type Change struct {
 	Message  string     // what the request does, or why none is needed
 	Warnings []string   // consequences that the user may not expect

@@ -16,7 +16,10 @@ import (
 )
 
 // Retry ends the rejection of the template of the DaemonSet. If that template is not rejected, it ends the last rejection.
-func Retry(s daemonset.Snapshot) (Change, error) {
+func Retry(s daemonset.Snapshot) (Change, error) { return RetryRevision(s, "") }
+
+// RetryRevision is [Retry] for a command that can run late. Unless expected is empty, it must be the hash whose rejection Retry ends.
+func RetryRevision(s daemonset.Snapshot, expected string) (Change, error) {
 	plan, err := planOf(s)
 	if err != nil {
 		return Change{}, err
@@ -24,11 +27,14 @@ func Retry(s daemonset.Snapshot) (Change, error) {
 	r := plan.Rollout
 	switch {
 	case r != nil && r.Phase == rollout.Phase(daemonset.UnreadableRecord):
-		return Change{}, errors.New(r.Message)
+		return Change{}, errors.New("the rollout record is unreadable; the status says what to do")
 	case r == nil || r.LastRejected == "":
 		return Change{}, errors.New("there is nothing to retry, because no revision is rejected")
 	}
 	hash := cmp.Or(r.Rejected, r.LastRejected)
+	if cmp.Or(expected, hash) != hash {
+		return Change{}, fmt.Errorf("the rejected revision is %s, not %.80q; nothing was changed", hash, expected)
+	}
 	c := newChange(s.Objects.DaemonSet, "Revision "+hash+" is no longer rejected.")
 	if !r.IsRejected() {
 		c.Message += " To try it again, deploy it."

@@ -69,7 +69,7 @@ func TestDecisionsAboutRejections(t *testing.T) {
 		give   []edit
 		want   want
 	}{
-		{"abort", control.Abort, nil, want{order: "1 reject " + hash, template: true, message: "kubectl dsplan retry"}},
+		{"abort", control.Abort, nil, want{order: "1 reject " + hash, template: true, message: "until you retry it"}},
 		{"abort after kubectl", control.Abort, []edit{managedBy("kubectl-set", "Update", templateField)}, want{order: "1 reject " + hash, template: true}},
 		{"abort after Helm 4", control.Abort, []edit{helm}, want{order: "1 reject " + hash, template: true, warning: "managed by helm,"}},
 		{"abort after Argo CD", control.Abort, []edit{managedBy("argocd-controller", "Update", templateField)}, want{order: "1 reject " + hash, template: true, warning: "argocd-controller"}},
@@ -81,7 +81,7 @@ func TestDecisionsAboutRejections(t *testing.T) {
 		{"abort with keepSpec and a typo", control.Abort, []edit{ours, annotate(policy.Annotation, "{keepSpec: true, canari: 1}")}, want{order: "1 reject " + hash, warning: "invalid"}},
 		{"abort again", control.Abort, []edit{ours, rejected}, want{order: "5 reject " + hash, template: true, message: "from revision " + hash}},
 		{"abort at the end with Helm", control.Abort, []edit{idle, helm}, want{err: "further, deploy a template that works"}},
-		{"abort a paused way back", control.Abort, []edit{wayBack, annotate(policy.PausedAnnotation, "true")}, want{err: "run kubectl dsplan resume"}},
+		{"abort a paused way back", control.Abort, []edit{wayBack, annotate(policy.PausedAnnotation, "true")}, want{err: "resume the update"}},
 		{"retry", control.Retry, []edit{rejected}, want{order: "5 retry " + hash}},
 		{"retry while pods return", control.Retry, []edit{ours, rejected}, want{order: "5 retry " + hash}},
 		{"retry the last rejection", control.Retry, []edit{recorded(`"first","last"`)}, want{order: "5 retry last", message: "deploy it"}},

@@ -47,6 +47,16 @@ func Resume(s daemonset.Snapshot) (Change, error) {
 	return c, nil
 }
 
+// ResumeRevision is [Resume] for a command that can run late. Unless expected is empty, it must be a hash that [AbortRevision] accepts.
+func ResumeRevision(s daemonset.Snapshot, expected string) (Change, error) {
+	if expected != "" {
+		if _, err := planFor(s, expected); err != nil {
+			return Change{}, err
+		}
+	}
+	return Resume(s)
+}
+
 // endPause keeps the other fields of the policy in the form that the user gave them.
 func (c *Change) endPause() error {
 	c.remove(policy.PausedAnnotation)

@@ -3,6 +3,7 @@ package control
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -74,6 +75,19 @@ func planOf(s daemonset.Snapshot) (daemonset.Plan, error) {
 	return plan, err
 }
 
+// planFor is planOf, but returns an error if the DaemonSet has moved on from the expected revision. Empty expects any.
+func planFor(s daemonset.Snapshot, expected string) (daemonset.Plan, error) {
+	plan, err := planOf(s)
+	hashes := append([]string{plan.Revision.Hash}, plan.EqualHashes...)
+	if plan.Rollout.IsRejected() { // the plan can be for the stable revision
+		hashes = []string{plan.Rollout.Rejected}
+	}
+	if err == nil && expected != "" && !slices.Contains(hashes, expected) {
+		err = fmt.Errorf("the DaemonSet has revision %s, not %.80q; nothing was changed", hashes[0], expected)
+	}
+	return plan, err
+}
+
 // policyError returns why the policy of the plan is invalid, or nil.
 func policyError(plan *daemonset.Plan) error {
 	for _, w := range plan.Warnings {
@@ -86,7 +100,7 @@ func policyError(plan *daemonset.Plan) error {
 
 func checkNotRejected(r *daemonset.Rollout) error {
 	if r.IsRejected() {
-		return fmt.Errorf("revision %s is rejected; deploy another template first, or run kubectl dsplan retry", r.Rejected)
+		return fmt.Errorf("revision %s is rejected; deploy another template first, or retry this one", r.Rejected)
 	}
 	return nil
 }
@@ -96,8 +110,8 @@ func (c *Change) warnIfStopped(s daemonset.Snapshot) {
 	if text := Unattended(c.basis); text != "" {
 		c.warn(text)
 	}
-	if stalled := condition.Of(c.basis, steer.Stalled); stalled.Reason == string(steer.OtherProgram) {
-		c.warn(stalled.Message)
+	if condition.Of(c.basis, steer.Stalled).Reason == string(steer.OtherProgram) {
+		c.warn("No pod is deleted, because two programs steer this DaemonSet. The status says what to do.")
 	}
 	if plan, err := planOf(c.annotated(s)); err == nil && plan.Rollout != nil {
 		c.warnAboutPhase(plan.Rollout)
@@ -106,10 +120,17 @@ func (c *Change) warnIfStopped(s daemonset.Snapshot) {
 
 func (c *Change) warnAboutPhase(r *daemonset.Rollout) {
 	switch phase := steer.Phase(r.Phase); {
-	case phase == steer.InvalidPolicy, phase == steer.UnreadableRecord, phase == steer.OutsideWindow:
+	case phase == steer.UnreadableRecord:
+		c.warn("No node starts to update, because the rollout record is unreadable. The status says what to do.")
+	case phase == steer.InvalidPolicy, phase == steer.OutsideWindow:
 		c.warn(r.Message)
 	case c.order.verb == "reject" && r.Reason != rollout.OutsideWindow: // the message of the abort says the rest
-	case phase == steer.Rejected, c.order.verb == "retry" && r.Stalled:
+	case r.Reason == rollout.OutsideWindow && r.IsRejected():
+		c.warn("The pods return when the time window of the rollout policy opens.")
+	case phase == steer.Rejected:
+		c.warn("Revision " + r.Rejected + " is rejected. Deploy another template, or retry this one.")
+	case c.order.verb == "retry" && r.Stalled:
+		r.SetNext(daemonset.NextStep{})
 		c.warn(r.Message)
 	case phase == steer.Paused && steer.HasOwnPolicy(c.basis) && c.basis.Annotations[policy.PausedAnnotation] == "":
 		c.warn("The update stays paused by the rollout policy of " + condition.Reporter(c.basis) + ".")

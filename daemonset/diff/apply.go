@@ -11,12 +11,10 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 
 	"github.com/daemonplan/daemonplan/daemonset/internal/defaults"
+	"github.com/daemonplan/daemonplan/daemonset/internal/revisiondata"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
-
-// restartedAt is the template annotation of kubectl rollout restart. Applying a manifest does not remove it.
-const restartedAt = "kubectl.kubernetes.io/restartedAt"
 
 // Apply returns the DaemonSet that an API server of Kubernetes v1.37.2 stores for a new spec. It adds the defaults
 // of the API, and ignores the status and other fields that the server sets. If the spec changes, the generation grows by
@@ -78,7 +76,7 @@ func mergeMetadata(applied, stored *appsv1.DaemonSet) {
 
 	template, old := &applied.Spec.Template, &stored.Spec.Template
 	if !known {
-		onlyRestart := func(key string) bool { return key == restartedAt }
+		onlyRestart := func(key string) bool { return key == revisiondata.RestartedAt }
 		template.Annotations = merge(old.Annotations, template.Annotations, onlyRestart)
 		return
 	}

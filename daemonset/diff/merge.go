@@ -15,6 +15,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset/internal/defaults"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
+	"github.com/daemonplan/daemonplan/daemonset/internal/revisiondata"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
 )
 
@@ -119,8 +120,8 @@ func withLastApplied(manifest []byte) []byte {
 
 // keepAdded takes the fields from a patched template that probably no manifest contained.
 func keepAdded(template, patched *corev1.PodTemplateSpec) {
-	if _, ok := patched.Annotations[restartedAt]; !ok {
-		delete(template.Annotations, restartedAt)
+	if _, ok := patched.Annotations[revisiondata.RestartedAt]; !ok {
+		delete(template.Annotations, revisiondata.RestartedAt)
 	}
 	// The server restores each of the two fields from the other one.
 	spec, from := &template.Spec, &patched.Spec

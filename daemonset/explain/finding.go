@@ -81,7 +81,7 @@ func taintRemoval(key string) string {
 	case corev1.TaintNodeUnreachable:
 		return "Kubernetes removes the taint when the kubelet reports the status of the node again."
 	case corev1.TaintNodeUnschedulable:
-		return "To remove the taint, run kubectl uncordon."
+		return "To remove the taint, uncordon the node."
 	case corev1.TaintNodeMemoryPressure, corev1.TaintNodeDiskPressure, corev1.TaintNodePIDPressure:
 		return "Kubernetes removes the taint when the pressure ends."
 	case corev1.TaintNodeNetworkUnavailable:

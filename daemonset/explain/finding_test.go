@@ -88,7 +88,7 @@ func TestOfFindingWithTaint(t *testing.T) {
 	for key, want := range map[string]string{
 		corev1.TaintNodeNotReady:           "when the node is ready",
 		corev1.TaintNodeUnreachable:        "when the kubelet reports the status of the node again",
-		corev1.TaintNodeUnschedulable:      "kubectl uncordon",
+		corev1.TaintNodeUnschedulable:      "uncordon the node",
 		corev1.TaintNodeDiskPressure:       "when the pressure ends",
 		corev1.TaintNodeNetworkUnavailable: "when the network of the node is available",
 		corev1.TaintNodeOutOfService:       "back in service",

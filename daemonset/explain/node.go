@@ -103,7 +103,8 @@ func AddedNode(s daemonset.Snapshot, o daemonset.Options, node *corev1.Node) (No
 	if err != nil {
 		return NodeExplanation{}, err
 	}
-	explanation, _ := Node(s, plan, node.Name)
+	report, _ := plan.Node(node.Name)
+	explanation := newExplainer(s, plan, status.Options{Plan: o}).node(&report)
 	explanation.AddedNode = true
 	return explanation, nil
 }

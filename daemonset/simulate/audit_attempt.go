@@ -62,7 +62,7 @@ func (s *simulation) loadAttempt(revisions []*appsv1.ControllerRevision, plan da
 	if !s.options.Plan.NoRecord {
 		a.readPast(revisions, plan.Revision.Number)
 	}
-	a.readOrder(s.planner.DaemonSet().Annotations[rollout.OrderAnnotation])
+	a.readOrder(s.planner.DaemonSet().Annotations[rollout.OrderAnnotation], revisions)
 	return a
 }
 

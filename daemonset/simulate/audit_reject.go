@@ -1,11 +1,13 @@
 package simulate
 
 import (
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 )
 
 func (a *attempt) hasAny(hashes ...string) bool {
@@ -39,9 +41,9 @@ func (a *attempt) useStoredStable() {
 }
 
 // readOrder applies an order that no record has yet.
-func (a *attempt) readOrder(order string) {
+func (a *attempt) readOrder(order string, revisions []*appsv1.ControllerRevision) {
 	words := strings.Fields(order)
-	if len(words) != 3 || !a.hasAny(words[2]) {
+	if len(words) != 3 || !a.hasAny(words[2]) && (words[1] != "retry" || !a.canRestart(words[2], revisions)) {
 		return
 	}
 	switch number, err := strconv.ParseInt(words[0], 10, 64); {
@@ -51,4 +53,13 @@ func (a *attempt) readOrder(order string) {
 	case words[1] == "retry" && a.rejected:
 		a.rejected, a.Record.Failed = false, nil
 	}
+}
+
+// canRestart reports whether the current revision has the same pod spec as another one, as after a restart.
+func (a *attempt) canRestart(hash string, revisions []*appsv1.ControllerRevision) bool {
+	specs := map[string]*corev1.PodSpec{}
+	for _, r := range revisions {
+		specs[hashOf(r.Labels)] = specOf(r)
+	}
+	return specs[hash] != nil && reflect.DeepEqual(specs[hash], specs[a.Hashes[0]])
 }

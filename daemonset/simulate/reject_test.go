@@ -64,11 +64,22 @@ func TestAuditRejection(t *testing.T) {
 	healed.Objects.Pods = slices.DeleteFunc(healed.Objects.Pods, func(pod *corev1.Pod) bool { return pod.Spec.NodeName == "node-00000" })
 	healed = run(t, healed, faulty(simulate.Model{})).Final
 
+	// A retry names the rejected revision, and also applies to its restart.
+	rejected := plantest.Compute(t, healed).Revision.Hash
+	restarted := healed
+	restarted.Objects.DaemonSet = healed.Objects.DaemonSet.DeepCopy()
+	restarted.Objects.DaemonSet.Spec.Template.Annotations = map[string]string{"kubectl.kubernetes.io/restartedAt": "now"}
+	restarted = run(t, restarted, faulty(simulate.Model{})).Final
+	retried := run(t, withOrder(restarted, 1, "retry", rejected), faulty(simulate.Model{}))
+	assert.Equal(t, rollout.Complete, retried.Rollout.Phase)
+	assert.Empty(t, retried.Audit.Violations)
+
 	for _, tt := range []struct {
 		name    string
 		give    daemonset.Snapshot
 		allowed bool
 	}{
+		{"the rejected template is restarted", restarted, false},
 		{"no order", fresh, true},
 		{"the order is not recorded", withOrder(fresh, 1, "reject", hash), false},
 		{"the order is for another revision", withOrder(fresh, 1, "reject", "other"), true},

@@ -28,7 +28,8 @@ type Options struct {
 	// belongs to a rollout or to a repair. If it is empty, a rollout lasts until the current revision is as old as
 	// Deadline.
 	CompletedRollout string
-	// Plan contains the options with which FromSnapshot plans. FromPlan needs them for a plan without node reports.
+	// Plan contains the options with which FromSnapshot plans. FromPlan needs them for a plan without node reports,
+	// and for KubectlFlags.
 	Plan daemonset.Options
 }
 

@@ -150,7 +150,7 @@ func (e *evaluation) howToPass(when string) daemonset.NextStep {
 		return daemonset.NextStep{Action: daemonset.ActionVerdict, Text: when + " label the pods with " + rollout.PassedLabel + "=" + r.Hash + " as their only verdict."}
 	}
 	command := fmt.Sprintf("kubectl dsplan verdict --namespace %s %s passed %s/%d", plain.ShellArg(e.ds.Namespace), plain.ShellArg(e.ds.Name), plain.ShellArg(r.Hash), r.Number)
-	return daemonset.NextStep{Action: daemonset.ActionVerdict, Text: when + " run:", Command: command}
+	return daemonset.NextStep{Action: daemonset.ActionVerdict, Text: when + " run:", Command: plain.Words(command, e.options.Plan.KubectlFlags)}
 }
 
 func (e *evaluation) pullProblem(pull *corev1.Pod) Problem {

@@ -22,13 +22,14 @@ func (e *evaluation) commands(p *Problem) commands {
 		container = " --container " + plain.ShellArg(p.Container)
 	}
 	pod, name, kind := namespace+plain.ShellArg(p.Pod), plain.ShellArg(e.ds.Name), cmp.Or(e.plan.Owner.Kind, string(daemonset.DaemonSetKind))
+	kubectl := func(arguments string) string { return plain.Words("kubectl", arguments, e.options.Plan.KubectlFlags) }
 	return commands{
-		log:      "kubectl logs" + pod + container,
-		previous: "kubectl logs --previous" + pod + container,
-		pod:      "kubectl describe pod" + pod,
-		node:     "kubectl describe node " + plain.ShellArg(p.Node),
-		events:   "kubectl get events" + namespace + "--field-selector involvedObject.name=" + name,
-		managers: "kubectl get " + strings.ToLower(kind) + namespace + name + " --show-managed-fields -o yaml",
+		log:      kubectl("logs" + pod + container),
+		previous: kubectl("logs --previous" + pod + container),
+		pod:      kubectl("describe pod" + pod),
+		node:     kubectl("describe node " + plain.ShellArg(p.Node)),
+		events:   kubectl("get events" + namespace + "--field-selector involvedObject.name=" + name),
+		managers: kubectl("get " + strings.ToLower(kind) + namespace + name + " --show-managed-fields -o yaml"),
 	}
 }
 

@@ -48,10 +48,10 @@ func Preview(s daemonset.Snapshot, o daemonset.Options) (daemonset.Plan, error) 
 		}
 		return Combine(plan, steering), nil
 	case hidden && plan.Rollout != nil:
-		showReport(&plan, &s)
+		showReport(&plan, &s, o.KubectlFlags)
 	case plan.Rollout == nil && ds.Spec.UpdateStrategy.Type != appsv1.OnDeleteDaemonSetStrategyType && showsProblem(ds, NotOnDelete):
 		plan.Rollout = &daemonset.Rollout{}
-		showProblem(plan.Rollout, ds)
+		showProblem(plan.Rollout, ds, o.KubectlFlags)
 	}
 	return plan, nil
 }
@@ -71,9 +71,9 @@ func previewSteering(s daemonset.Snapshot, o daemonset.Options, hidden bool) (da
 	case plan.Rollout == nil:
 		return plan, err
 	case showsProblem(ds, OtherProgram), !hidden && refusesPolicy(&plan, &s):
-		showProblem(plan.Rollout, ds)
+		showProblem(plan.Rollout, ds, o.KubectlFlags)
 	case hidden:
-		showReport(&plan, &s)
+		showReport(&plan, &s, o.KubectlFlags)
 	default:
 		return plan, nil
 	}

@@ -235,13 +235,13 @@ func TestApproval(t *testing.T) {
 	assert.Equal(t, "b", deletes, "a rollback to the last complete revision needs no approval")
 }
 
-// TestApprovalWithDeadNodes completes an update without the nodes that are down. This does not approve the revision for them.
+// TestApprovalWithDeadNodes asks for the approval although the other nodes are down. Without any node, the update is complete, but not approved.
 func TestApprovalWithDeadNodes(t *testing.T) {
 	const spec = "{canary: {nodes: 1}, approval: manual, skipDownNodes: true}"
-	for _, pods := range []string{"nddd", "nkkk", ""} {
+	for pods, want := range map[string]steer.Phase{"nddd": steer.AwaitingApproval, "nkkk": steer.AwaitingApproval, "": steer.Complete} {
 		s := withAnnotations(snapshot(pods, "4"), policy.Annotation, spec)
 		d, _ := next(t, s, "steer")
-		assert.Equal(t, steer.Complete, d.Phase)
+		assert.Equal(t, want, d.Phase)
 		conditions := s.Objects.DaemonSet.Status.Conditions
 		s = withAnnotations(snapshot("nooo", "4"), policy.Annotation, spec)
 		withConditions(s.Objects.DaemonSet, conditions)

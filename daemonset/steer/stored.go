@@ -11,14 +11,18 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/advice"
 	"github.com/daemonplan/daemonplan/daemonset/internal/condition"
+	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 	"github.com/daemonplan/daemonplan/rollout"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
 
 // showProblem gives the account the phase and the message of the condition Stalled.
-func showProblem(r *daemonset.Rollout, ds *appsv1.DaemonSet) {
+func showProblem(r *daemonset.Rollout, ds *appsv1.DaemonSet, kubectlFlags string) {
 	stalled := condition.Of(ds, Stalled)
 	r.Phase, r.Stalled, r.Message, r.Next = rollout.Phase(stalled.Reason), true, stalled.Message, daemonset.NextStep{}
+	if Phase(r.Phase) == OtherProgram { // the message ends with a command
+		r.Message = plain.Words(r.Message, kubectlFlags)
+	}
 }
 
 // refusesPolicy reports whether the selected program finds the policy invalid. An operator can add a gate that the plan lacks.
@@ -28,7 +32,7 @@ func refusesPolicy(plan *daemonset.Plan, s *daemonset.Snapshot) bool {
 }
 
 // showReport corrects a plan that was made without the policy, by the conditions of the program that has it.
-func showReport(plan *daemonset.Plan, s *daemonset.Snapshot) {
+func showReport(plan *daemonset.Plan, s *daemonset.Snapshot, kubectlFlags string) {
 	ds, r := s.Objects.DaemonSet, plan.Rollout
 	plan.Revisions = slices.DeleteFunc(plan.Revisions, daemonset.RevisionChange.OnlyRecord)
 	r.Reason = ProgramDecides
@@ -45,6 +49,20 @@ func showReport(plan *daemonset.Plan, s *daemonset.Snapshot) {
 	}
 	step := advice.StoredStep(r.Phase, r.Message)
 	r.Next = daemonset.NextStep{Action: daemonset.Action(step.Action), Text: step.Text, Command: step.Command}
+	next := r.Next
+	switch { // older programs advise commands that name no revision
+	case next.Action == "":
+		return
+	case next.Action == daemonset.ActionUndo && r.Stable == "":
+		r.SetNext(daemonset.NextStep{})
+		return
+	case next.Action == daemonset.ActionUndo:
+		next.Command = advice.PluginCommand("abort", &ds.ObjectMeta, plan.Revision.Hash)
+	case next.Action == daemonset.ActionResume:
+		next.Command = advice.PluginCommand("resume", &ds.ObjectMeta, plan.Revision.Hash)
+	}
+	next.Command = plain.Words(next.Command, kubectlFlags)
+	r.SetNext(next)
 }
 
 // isOutOfDate reports whether the DaemonSet or its revisions contradict the stored phase, which is that of the plan.
@@ -52,7 +70,7 @@ func showReport(plan *daemonset.Plan, s *daemonset.Snapshot) {
 func isOutOfDate(plan *daemonset.Plan, s *daemonset.Snapshot) bool {
 	ds, r := s.Objects.DaemonSet, plan.Rollout
 	switch phase := Phase(r.Phase); { //nolint:staticcheck // most phases need no case
-	case phase == "", phase == Rejected:
+	case phase == "", phase == Rejected, phase == "NoResponse": // the admission policy of examples/steer writes the last one
 		return true
 	case phase == Complete:
 		return condition.Of(ds, daemonset.RolledOut).Reason != fmt.Sprint("Generation", ds.Generation)

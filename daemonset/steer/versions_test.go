@@ -55,5 +55,6 @@ func TestEqualRevisions(t *testing.T) {
 
 func TestUndoSkipsEqualRevision(t *testing.T) {
 	d, _ := next(t, withNewerRevision("Noo", `"creationTimestamp":null`), "steer")
-	require.Contains(t, d.Plan.Events[0].Note, "daemonset/agent --to-revision=1")
+	require.Contains(t, d.Plan.Events[0].Note, "dsplan abort --namespace demo agent "+d.Plan.Revision.Hash)
+	require.NotContains(t, d.Plan.EqualHashes, d.Plan.Rollout.Stable, "the abort returns to the stable revision")
 }

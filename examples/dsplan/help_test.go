@@ -63,7 +63,7 @@ func TestHelpKnowsEveryWord(t *testing.T) {
 
 func TestHelpShowsEachMeaning(t *testing.T) {
 	for word, want := range map[string]string{
-		"AwaitingAnalysis": `^AwaitingAnalysis: The pods of a stage .* verdict\.\n$`,
+		"AwaitingAnalysis": `^AwaitingAnalysis: The pods of a stage .* verdict\. Give it .* status\.\n$`,
 		"Paused":           `^Paused: The pod is outdated.*\nPaused: As a phase: The rollout policy .*\n$`,
 		"Terminating":      `^Terminating: The DaemonSet .*\nTerminating: As the state of a pod: .*\n$`,
 	} {

@@ -48,7 +48,7 @@ func TestSimulateFaults(t *testing.T) {
 	assert.Equal(t, want, r.Model)
 	assert.Equal(t, 1, r.BrokenNodes)
 	assert.EqualValues(t, "TooManyFailed", r.Rollout.Phase)
-	assert.Contains(t, r.Rollout.Message, "kubectl rollout undo")
+	assert.Contains(t, r.Rollout.Message, "kubectl dsplan abort")
 }
 
 // TestSimulateCases checks that no simulation of testdata/cases exceeds a budget.

@@ -97,7 +97,7 @@ func (c *stillCluster) testWatch(t *testing.T) {
 	unobserved, deleted, paused := watch("-n good"), watch("-n bad"), watch("-n paused")
 	unobserved.prints("Progressing")
 	deleted.prints("Waiting")
-	paused.prints("kubectl dsplan resume -n paused agent")
+	paused.prints("kubectl dsplan resume --namespace paused agent")
 	watch("-n paused --timeout 3s").ends(3, `timed out after 3s`)
 
 	require.NoError(t, c.APIServer.Kill())

@@ -38,7 +38,7 @@ func damageScenarios() []policyScenario {
 				s.scaleDown(pod)
 			})
 			s.assertOutcome(p, outcome{broken: 1, untouched: 9})
-			s.waitForMessage(steer.TooManyFailed, "kubectl rollout restart")
+			s.waitForMessage(steer.TooManyFailed, "rollout restart")
 			s.assertConditions("Reconciling=False Stalled=True RolledOut=False")
 			s.waitForEvent(string(steer.TooManyFailed))
 		}},

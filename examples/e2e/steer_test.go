@@ -240,7 +240,7 @@ func steerRollbackScenarios() []scenario {
 				s.waitUntilIdle()
 				assert.Equal(s.t, "v1:19 v2:1", s.versions())
 				s.kstatus()
-				assert.Regexp(s.t, "kstatus Failed: .*NAMESPACE-0.* Too many updated pods fail", s.results.String())
+				assert.Regexp(s.t, "kstatus Failed: .*NAMESPACE-0.* The update fails on too many nodes", s.results.String())
 				s.follow(message)
 				s.waitForPhase(steer.Complete)
 				assert.Equal(s.t, 19, countSamePods(before, s.uids()))

@@ -1,8 +1,12 @@
 package advice
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 	"github.com/daemonplan/daemonplan/internal/deploytool"
@@ -11,9 +15,12 @@ import (
 
 // Back describes the releases that were given up.
 type Back struct {
-	Rejected   string   // the hash of the template, if it is rejected
+	Rejected   string   // see daemonset.Rollout.Rejected
+	Restarted  bool     // whether the template differs from that revision by a restart
+	HasPods    bool     // whether pods of the rejected release exist
 	Undone     string   // the hash of the release that the attempt undoes
 	UndoneOn   []string // the nodes on which that release failed
+	Cause      string   // see rollout.Record.Cause
 	NeedsRetry bool     // whether that release is rejected
 	NextOrder  int64    // the number for rollout.OrderAnnotation
 	RollsBack  bool     // whether this plan gives up the current revision
@@ -25,33 +32,61 @@ func TemplateTaken(tool string) string {
 		"and can leave fields that it should remove. To avoid this, set keepSpec: true in the rollout policy."
 }
 
-// undoneMessage says which release the way back undoes; empty if none has failed.
+// undoneMessage says which release was given up, and why; empty if none was.
 func (s *Situation) undoneMessage() string {
-	failed := ""
-	if len(s.UndoneOn) > 0 && (s.Rejected == "" || s.Rejected == s.Undone) {
-		failed = " failed on " + someNames(s.UndoneOn, mostNeedHelp) + ", and"
+	hash, failed, state, why := cmp.Or(s.Rejected, s.Undone), "", "was undone", ""
+	switch {
+	case hash == "":
+		return ""
+	case s.Rejected != "":
+		state = "is rejected"
+	case s.NeedsRetry:
+		state = "is rejected until a retry"
+	case s.RollsBack:
+		state = "is given up"
 	}
 	switch {
+	case hash != s.Undone: // the record has forgotten the cause
+	case len(s.UndoneOn) > 0:
+		failed, why = " failed on "+someNames(s.UndoneOn, mostNeedHelp)+", and", s.causeMessage()
 	case s.Rejected != "":
-		return fmt.Sprintf("Revision %.63s%s is rejected.", s.Rejected, failed)
-	case s.Undone == "" || s.RollsBack:
-		return ""
-	case s.NeedsRetry:
-		return fmt.Sprintf("Revision %.63s%s is rejected until a retry.", s.Undone, failed)
+		why = "A user has aborted it."
 	}
-	return fmt.Sprintf("Revision %.63s%s was undone.", s.Undone, failed)
+	if s.Restarted {
+		why = plain.Words(why, "The template differs from it only by a restart, so it is the same release, and needs a retry.")
+	}
+	return plain.Words(fmt.Sprintf("Revision %.63s%s %s.", hash, failed, state), why)
+}
+
+// hasFailed reports whether the rejected release is known to have failed on a node.
+func (s *Situation) hasFailed() bool { return s.Rejected == s.Undone && len(s.UndoneOn) > 0 }
+
+// evidenceMessage says where to read more about the failure of the rejected release. The quotes show where the command ends.
+func (s *Situation) evidenceMessage() string {
+	command := "kubectl get events --field-selector type=Warning"
+	switch {
+	case !s.hasFailed():
+		return ""
+	case s.HasPods && !s.WayBack:
+		command = "kubectl describe pods --selector " + appsv1.ControllerRevisionHashLabelKey + "=" + hashOrPlaceholder(s.Rejected)
+	}
+	return `For details, run "` + plain.Words(command, "--namespace", plain.ShellArg(s.Owner.Namespace), s.Flags) + `".`
 }
 
 // stoppedMessage is for a rejected template whose pods do not return to the stable revision.
 func (s *Situation) stoppedMessage() string {
-	text := "The update is stopped, but the updated pods stay"
+	var effects []string
+	if s.HasPods {
+		effects = append(effects, "the updated pods stay")
+	}
 	if !s.KeepsStable {
-		text += ", and new pods still get this template"
+		effects = append(effects, "new pods still get this template")
 	}
+	text := strings.TrimSuffix("The update is stopped, but "+strings.Join(effects, ", and "), ", but ") + "."
 	if s.Steered {
-		return text + "."
+		return text
 	}
-	return "The pods cannot return, because the stable revision is unknown, deleted or unusable. " + text + "."
+	return "The pods cannot return, because the stable revision is unknown, deleted or unusable. " + text
 }
 
 // returnMessage says how far the return from a rejected template is. The arguments are what the phase of the return needs.
@@ -69,10 +104,10 @@ func (s *Situation) returnMessage(text string, next Step) (string, Step) {
 
 func (s *Situation) retry() Step {
 	command := s.annotate(rollout.OrderAnnotation, fmt.Sprintf("'%d retry %s'", s.NextOrder, hashOrPlaceholder(s.Rejected)))
-	if s.CustomResource {
-		return Step{retry, "To try this one again, run:", command}
+	if s.hasFailed() {
+		return Step{retry, "Only if the release was not to blame, run:", command}
 	}
-	return Step{retry, "To try this one again, use kubectl dsplan retry, or run:", command}
+	return Step{retry, "To try this one again, run:", command}
 }
 
 const deployAnother = "Deploy another template."
@@ -84,12 +119,12 @@ func (s *Situation) stableFails() bool {
 	return s.Phase == rollout.Phase(rollout.TooManyFailed) || s.Phase == rollout.Updating && slices.ContainsFunc(s.NeedHelpBy, isBroken)
 }
 
-// rollbackMessage continues a text, for the plan that gives up the current revision.
-func (s *Situation) rollbackMessage(text string) (string, Step) {
+// rollbackMessage is for the plan that gives up the current revision.
+func (s *Situation) rollbackMessage() (string, Step) {
 	if s.Rules.KeepSpec {
-		return text + " The revision is rejected now. " + deployAnother, Step{}
+		return deployAnother, Step{}
 	}
-	return text + " The template returns to the stable revision now.", s.undo("If that write fails,")
+	return "The template returns to the stable revision now.", s.undo("If that write fails,")
 }
 
 // undo says how to return to the stable revision. The sentence begins with when.
@@ -101,13 +136,8 @@ func (s *Situation) undo(when string) Step {
 		return Step{undo, when + " deploy a template that works.", ""}
 	case s.Rules.KeepSpec && s.Steered: // an abort would return no pod
 		return Step{undo, when + " roll back with your deploy tool.", ""}
-	case s.Rules.KeepSpec:
-		command := "kubectl dsplan abort --namespace " + plain.ShellArg(s.Owner.Namespace) + " " + plain.ShellArg(s.Owner.Name)
-		return Step{undo, when + " roll back with your deploy tool, or run:", command}
-	case s.ToRevision != nil:
-		return Step{undo, when + " run:", fmt.Sprintf("kubectl rollout undo %s --to-revision=%d", s.target(), *s.ToRevision)}
 	}
-	return Step{undo, when + " run:", "kubectl rollout undo " + s.target()}
+	return Step{undo, when + " roll back with your deploy tool, or run:", PluginCommand("abort", s.Owner, s.Hash)}
 }
 
 // annotate returns the command that sets an annotation of the owner of the pods.

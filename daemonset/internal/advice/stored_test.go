@@ -10,7 +10,6 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/advice"
-	"github.com/daemonplan/daemonplan/internal/ptr"
 	"github.com/daemonplan/daemonplan/rollout"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
@@ -31,9 +30,9 @@ func TestMessageEndsWithStep(t *testing.T) {
 		"StillBroken": daemonset.ActionUndo, "ProgressDeadlineExceeded": daemonset.ActionUndo, "CanariesLost": daemonset.ActionUndo,
 		"NoEligibleNodes": daemonset.ActionUndo, "Updating": daemonset.ActionUndo, "Complete": "", "PartitionReached": "", "NoCanaryNodes": "",
 	} {
-		plain, numbered, keepsSpec := situation(phase, "agent"), situation(phase, "a.b-c"), situation(phase, "odd name")
-		numbered.ToRevision, keepsSpec.Rules.KeepSpec = ptr.To(int64(3)), true
-		for _, s := range []*advice.Situation{plain, numbered, keepsSpec} {
+		plain, dotted, keepsSpec := situation(phase, "agent"), situation(phase, "a.b-c"), situation(phase, "odd name")
+		keepsSpec.Rules.KeepSpec = true
+		for _, s := range []*advice.Situation{plain, dotted, keepsSpec} {
 			text, next := s.Message()
 			assert.EqualValues(t, want, next.Action, text)
 			assert.True(t, want == "" || strings.HasSuffix(text, ". "+next.Text+" "+next.Command), text)

@@ -83,7 +83,7 @@ func (c *Cluster) Notes() []string {
 // noteOtherPods notes why nodes can have less room than the snapshot shows.
 func (c *Cluster) noteOtherPods() {
 	if !c.hasOtherNamespaces {
-		c.notes["The input has no pods of other namespaces, so nodes can have less room. Add them with kubectl get pods -A."] = true
+		c.notes["The input has no pods of other namespaces, so nodes can have less room. Add the pods of all namespaces."] = true
 	}
 	if c.hasPending {
 		c.notes["Pending pods of other owners are not counted. They can take the room of a deleted pod."] = true

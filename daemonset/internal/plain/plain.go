@@ -3,6 +3,7 @@ package plain
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -73,6 +74,11 @@ func Join(separator string, parts ...string) string {
 		}
 	}
 	return strings.Join(clipped, separator)
+}
+
+// Words joins the parts that are not empty with spaces.
+func Words(parts ...string) string {
+	return strings.Join(slices.DeleteFunc(slices.Clone(parts), func(part string) bool { return part == "" }), " ")
 }
 
 // Count returns a number with its noun, such as "1 node" or "2 nodes".

@@ -69,12 +69,14 @@ updates the DaemonSet, because that controller ignores pauses.`
 
 	resumeHelp = `.
 
-The command removes the annotation daemonplan.dev/paused, and "paused: true" from the policy.`
+The command removes the annotation daemonplan.dev/paused, and "paused: true" from the policy.
+With HASH, it refuses if the DaemonSet has another revision by now.`
 
 	abortHelp = `.
 
 The command finds the stable revision even after several bad ones. A complete update is stable
-itself, so use "kubectl rollout undo" or your deploy tool after it.
+itself, so use "kubectl rollout undo" or your deploy tool after it. With HASH, the command refuses if
+the DaemonSet has another revision by now. A restart of a rejected revision is rejected too.
 
 It waits up to ten seconds until the program has recorded the rejection, and warns otherwise. After
 that warning, it leaves a pause in place if the policy has keepSpec, or if a deploy tool or an
@@ -83,7 +85,8 @@ operator manages the template.`
 	retryHelp = `.
 
 The command ends the rejection of the current template, or else the last rejection. It waits up to
-ten seconds until the program has recorded this, and warns otherwise.`
+ten seconds until the program has recorded this, and warns otherwise. With HASH, it refuses to end
+the rejection of another revision.`
 
 	handBackHelp = `.
 

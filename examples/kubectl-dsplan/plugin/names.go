@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"regexp"
+	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -37,5 +38,6 @@ func (a *app) getDaemonSet(ctx context.Context, arg string) (*appsv1.DaemonSet, 
 }
 
 func (a *app) notFound(name string) error {
-	return fmt.Errorf(`the namespace %s has no DaemonSet %s; "kubectl dsplan status -A" lists all`, a.namespace, name)
+	command := strings.TrimSpace("kubectl dsplan status -A " + a.clusterFlags())
+	return fmt.Errorf(`the namespace %s has no DaemonSet %s; "%s" lists all`, a.namespace, name, command)
 }

@@ -3,7 +3,6 @@ package plugin
 import (
 	"fmt"
 	"regexp"
-	"slices"
 	"strings"
 
 	"github.com/daemonplan/daemonplan/daemonset"
@@ -20,47 +19,42 @@ func (s *statusReader) progress(report status.Report, ds *appsv1.DaemonSet) stri
 		s.noteOnce(ds.Namespace + "/" + ds.Name + ": " + note)
 	}
 	if r := report.Rollout.DeepCopy(); r != nil {
-		if r.Next.Command != "" {
-			r.SetNext(s.ownStep(r, ds))
-		}
+		r.SetNext(s.ownStep(r, ds))
 		r.Message = strings.TrimSpace(control.Unattended(ds) + " " + r.Message)
-		report.Rollout, report.Problems = r, slices.Clone(report.Problems)
-		for i, p := range report.Problems {
-			if p.Cause == status.AnalysisFailed && !r.IsRejected() { // the advice ends with the command verdict
-				report.Problems[i].Next += s.clusterFlags()
-			}
-		}
+		report.Rollout = r
 	}
 	return summary.Progress(report, s.style())
 }
 
-// ownStep returns the next step for this cluster, with a command of the plugin if one does the same.
+// reportOn returns what the command status finds, with commands for this cluster.
+func (s *statusReader) reportOn(snapshot daemonset.Snapshot) (status.Report, error) {
+	o := status.Options{Deadline: s.deadline, Plan: steer.ProgramOptions()}
+	o.Plan.KubectlFlags = s.clusterFlags()
+	return status.FromSnapshot(snapshot, o)
+}
+
+// ownStep returns the next step, with a command of the plugin instead of an annotation.
 func (s *statusReader) ownStep(r *daemonset.Rollout, ds *appsv1.DaemonSet) daemonset.NextStep {
-	next, target := r.Next, " -n "+shellWord(ds.Namespace)+" "+shellWord(ds.Name)
-	switch {
-	case next.Action == daemonset.ActionApprove:
-		next.Command = "kubectl dsplan approve" + target + " " + shellWord(r.Approval)
-	case next.Action == daemonset.ActionResume:
-		next.Command = "kubectl dsplan resume" + target
-	case next.Action == daemonset.ActionRetry:
-		next.Text, next.Command = "To try this one again, run:", "kubectl dsplan retry"+target
-	case next.Action == daemonset.ActionUndo && r.Stable != "":
-		next.Command = "kubectl dsplan abort" + target
+	next := r.Next
+	revision := map[daemonset.Action]string{daemonset.ActionApprove: r.Approval, daemonset.ActionRetry: r.Rejected}[next.Action]
+	if revision != "" && next.Command != "" {
+		next.Command = strings.TrimSpace(fmt.Sprintf("kubectl dsplan %s -n %s %s %s %s",
+			next.Action, shellWord(ds.Namespace), shellWord(ds.Name), shellWord(revision), s.clusterFlags()))
 	}
-	next.Command += s.clusterFlags()
 	return next
 }
 
 // clusterFlags repeats the flags that select the cluster, so that a copied command does not change another one. It omits credentials.
-func (s *statusReader) clusterFlags() string {
-	var flags strings.Builder
-	for _, name := range []string{"context", "cluster", "server", "kubeconfig"} {
-		if value := s.cmd.Flag(name).Value.String(); value != "" {
-			value = regexp.MustCompile(`://[^/]*@`).ReplaceAllString(value, "://")
-			fmt.Fprintf(&flags, " --%s=%s", name, shellWord(value))
+func (a *app) clusterFlags() string {
+	var flags []string
+	for _, f := range [...]struct{ name, value string }{
+		{"context", *a.config.Context}, {"cluster", *a.config.ClusterName}, {"server", *a.config.APIServer}, {"kubeconfig", *a.config.KubeConfig},
+	} {
+		if f.value != "" {
+			flags = append(flags, "--"+f.name+"="+shellWord(regexp.MustCompile(`://[^/]*@`).ReplaceAllString(f.value, "://")))
 		}
 	}
-	return flags.String()
+	return strings.Join(flags, " ")
 }
 
 func shellWord(text string) string {

@@ -96,7 +96,7 @@ func (f sharedFlag) Set(value string) error {
 }
 
 func (r *reader) runShared(ctx context.Context) (err error) {
-	source := live.Source{Namespace: r.namespace, Spell: spell, Read: func(namespaces []string) (*dump.Cluster, error) {
+	source := live.Source{Namespace: r.namespace, Spell: spell, KubectlFlags: r.clusterFlags(), Read: func(namespaces []string) (*dump.Cluster, error) {
 		switch {
 		case r.query.manifests:
 			r.query.namespaces = namespaces

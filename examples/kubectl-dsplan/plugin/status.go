@@ -61,7 +61,7 @@ func (s *statusReader) summarize(ctx context.Context) error {
 	var reports []status.Report
 	var failed int
 	for _, ds := range l.cluster.DaemonSets() {
-		report, err := live.Report(daemonset.Snapshot{Objects: ds.Objects, Now: time.Now()}, s.deadline)
+		report, err := s.reportOn(daemonset.Snapshot{Objects: ds.Objects, Now: time.Now()})
 		if err := cmp.Or(ds.Err, err); err != nil {
 			s.warnf("%s/%s: %s", ds.Namespace, ds.Name, err)
 			failed = exitFailed

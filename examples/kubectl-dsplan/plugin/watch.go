@@ -87,7 +87,7 @@ func (w *watcher) poll(ctx context.Context) (bool, error) {
 	if err != nil || ds.Generation != snapshot.Objects.DaemonSet.Generation { // the spec changed during the lists
 		return false, w.tolerate(ctx, err)
 	}
-	report, err := live.Report(snapshot, w.deadline)
+	report, err := w.reportOn(snapshot)
 	if err != nil {
 		return false, err
 	}

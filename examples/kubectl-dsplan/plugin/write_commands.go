@@ -20,18 +20,31 @@ func (a *app) writeCommands() []*cobra.Command {
 		cmd.Long = cmd.Short + help
 		return cmd
 	}
-	inNamespace := writer{app: a, nodesOptional: true}
 	return []*cobra.Command{
 		explained(a.steerCommand(), steerHelp),
 		a.approveCommand(),
 		a.verdictCommand(),
-		explained(simple(inNamespace, "pause NAME", "Pause the updates of a DaemonSet", control.Pause), pauseHelp),
-		explained(simple(inNamespace, "resume NAME", "End a pause", control.Resume), resumeHelp),
-		explained(simple(inNamespace, "abort NAME",
-			"Reject the current revision until a retry, and end a pause; without keepSpec, restore the stable template", control.Abort), abortHelp),
-		explained(simple(inNamespace, "retry NAME", "End the rejection of a revision that was aborted or rolled back", control.Retry), retryHelp),
+		explained(simple(writer{app: a, nodesOptional: true}, "pause NAME", "Pause the updates of a DaemonSet", control.Pause), pauseHelp),
+		explained(a.revisionCommand("resume", "End a pause", control.ResumeRevision), resumeHelp),
+		explained(a.revisionCommand("abort",
+			"Reject the current revision until a retry, and end a pause; without keepSpec, restore the stable template", control.AbortRevision), abortHelp),
+		explained(a.revisionCommand("retry", "End the rejection of a revision that was aborted or rolled back", control.RetryRevision), retryHelp),
 		explained(simple(writer{app: a}, "hand-back NAME", "Remove the rollout policy, and return to rolling updates", control.HandBack), handBackHelp),
 	}
+}
+
+// revisionCommand returns a command that can name its revision.
+func (a *app) revisionCommand(verb, short string, decide func(daemonset.Snapshot, string) (control.Change, error)) *cobra.Command {
+	w := &writer{app: a, nodesOptional: true}
+	cmd := w.command(verb+" NAME [HASH]", short, func(ctx context.Context, args []string) error {
+		expected := strings.Join(args[1:], "")
+		if len(args) > 1 && expected == "" { // an unset variable in a script must not select any revision
+			return usagef("the revision is empty; want HASH")
+		}
+		return w.change(ctx, args[0], func(s daemonset.Snapshot) (control.Change, error) { return decide(s, expected) })
+	})
+	cmd.Args = arguments(1, 2)
+	return cmd
 }
 
 func (a *app) approveCommand() *cobra.Command {

@@ -130,9 +130,9 @@ func requireSingle(files ...string) error {
 	return nil
 }
 
-func (f *flags) options() daemonset.Options {
+func (r *run) options() daemonset.Options {
 	o := steer.ProgramOptions()
-	o.Burst, o.Policy = f.burst, f.policy
+	o.Burst, o.Policy, o.KubectlFlags = r.burst, r.policy, r.source.KubectlFlags
 	return o
 }
 

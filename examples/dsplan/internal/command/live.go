@@ -22,6 +22,8 @@ type Source struct {
 	Read func(namespaces []string) (*dump.Cluster, error)
 	// Spell returns how users write the flag with this name, for messages. Nil means -NAME.
 	Spell func(name string) string
+	// KubectlFlags selects the cluster in the commands that the output advises; see daemonset.Options.
+	KubectlFlags string
 }
 
 // RunLive runs a command on a Source, and returns the exit status. An error means wrong usage.

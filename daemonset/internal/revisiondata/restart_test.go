@@ -1,0 +1,33 @@
+package revisiondata_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/daemonplan/daemonplan/daemonset/internal/revisiondata"
+)
+
+func TestSameRelease(t *testing.T) {
+	const restart = `"kubectl.kubernetes.io/restartedAt":"now"`
+	data := func(metadata, spec string) []byte {
+		return []byte(`{"spec":{"template":{"$patch":"replace","metadata":{"labels":{"a":"b"}` + metadata + `},"spec":{` + spec + `}}}}`)
+	}
+	for _, tt := range []struct {
+		name string
+		a, b []byte
+		want bool
+	}{
+		{"first restart", data("", ""), data(`,"annotations":{`+restart+`}`, ""), true},
+		{"other annotations stay", data(`,"annotations":{"x":"y"}`, ""), data(`,"annotations":{"x":"y",`+restart+`}`, ""), true},
+		{"bytes of an older Kubernetes", data(`,"creationTimestamp":null`, ""), data(`,"annotations":{`+restart+`}`, ""), true},
+		{"changed checksum", data(`,"annotations":{"sum":"1"}`, ""), data(`,"annotations":{"sum":"2",`+restart+`}`, ""), false},
+		{"unknown field", data("", `"aNewField":1`), data("", `"aNewField":2`), false},
+		{"large numbers", data("", `"x":9007199254740992`), data("", `"x":9007199254740993`), false},
+		{"deleted revisions", nil, nil, false},
+		{"no template", []byte("{}"), []byte("{}"), false},
+	} {
+		assert.Equal(t, tt.want, revisiondata.SameRelease(tt.a, tt.b), tt.name)
+		assert.Equal(t, tt.want, revisiondata.SameRelease(tt.b, tt.a), tt.name)
+	}
+}

@@ -1,0 +1,91 @@
+package e2e_test
+
+import (
+	"regexp"
+
+	"github.com/daemonplan/daemonplan/daemonset/steer"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+// refusalScenarios are the everyday actions that must not defeat an abort or an approval.
+func refusalScenarios() []policyScenario {
+	return []policyScenario{
+		{"restart-after-abort", 3, restartAfterAbort},
+		{"late-commands", 3, lateCommands},
+		{"replaced-nodes", 3, replacedNodes},
+	}
+}
+
+const approvedPolicy = recommendedPolicy + "\napproval: manual"
+
+// advised returns the command with a verb that the status of the plugin advises.
+func (s *fixture) advised(verb string) string {
+	s.t.Helper()
+	out, _ := s.shell("kubectl dsplan status agent") // the exit status shows the phase
+	command := regexp.MustCompile(`kubectl dsplan ` + verb + ` .*`).FindString(out)
+	require.NotEmpty(s.t, command, out)
+	return command
+}
+
+func restartAfterAbort(s policyFixture) {
+	s.install(approvedPolicy, wideBudget)
+	s.waitUntilStable()
+	s.change(image("v2"))
+	s.waitForPhase(steer.AwaitingApproval)
+	s.abort("")
+	s.change(s.withPolicy(recommendedPolicy)) // only the rejection stops the release
+	s.rollout("restart")
+	s.waitForMessage(steer.Rejected, "only by a restart")
+	s.waitForRejection("v1:2 v2:1", "v1:3")
+	s.assertEverRan("v2", 1)
+
+	s.mustShell(s.advised("retry"))
+	s.waitForVersions("v2:3")
+	s.waitForPhase(steer.Complete)
+}
+
+func lateCommands(s policyFixture) {
+	s.install("canary: {nodes: 1}\napproval: manual", wideBudget)
+	s.waitUntilStable()
+	s.change(neverReady("v2"))
+	s.waitForVersions("v1:2 v2:1")
+	abort := s.advised("abort")
+	s.mustShell(abort)
+	s.change(neverReady("v2"))
+	s.waitForPhase(steer.Rejected)
+	retry := s.advised("retry")
+
+	refuses := func(command string) {
+		_, err := s.shell(command)
+		require.ErrorContains(s.t, err, "nothing was changed")
+	}
+	s.change(image("v3"))
+	s.waitForPhase(steer.AwaitingApproval)
+	refuses(abort)
+	s.settlesIn(steer.AwaitingApproval)
+	s.abort("")
+	s.change(image("v3"))
+	s.waitForPhase(steer.Rejected)
+	refuses(retry)
+	s.settlesIn(steer.Rejected)
+}
+
+func replacedNodes(s policyFixture) {
+	s.install(approvedPolicy, wideBudget)
+	stable := s.waitUntilStable()
+	s.change(image("v2"))
+	s.waitForPhase(steer.AwaitingApproval)
+	old := s.pods()
+	s.addNode(3)
+	s.addNode(4)
+	s.waitForVersions("v1:2 v2:3")
+	for _, pod := range old {
+		s.scaleDown(pod)
+	}
+	s.waitForMessage(steer.AwaitingApproval, "not stable without an approval")
+	s.settlesIn(steer.AwaitingApproval)
+	assert.Equal(s.t, stable, s.stableHash())
+	s.abort("")
+	s.waitForRejection("v2:2", "v1:2")
+}
