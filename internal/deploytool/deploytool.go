@@ -15,9 +15,18 @@ import (
 const FieldManager = "dsplan"
 
 // Is reports whether the entry belongs to a deploy tool. Helm 3 and Argo CD use no server-side apply, so their names decide.
+// Inside another program, Helm 3 has the name of that program, but it still writes the annotation of its release.
 func Is(entry metav1.ManagedFieldsEntry) bool {
-	named := strings.HasPrefix(entry.Manager, "helm") || strings.HasPrefix(entry.Manager, "argocd")
-	return entry.Subresource == "" && (entry.Operation == metav1.ManagedFieldsOperationApply || named)
+	// The name of Terraform's provider contains its version, so an earlier name can own the annotation.
+	name := strings.TrimPrefix(entry.Manager, "terraform-provider-")
+	named := strings.HasPrefix(name, "helm") || strings.HasPrefix(entry.Manager, "argocd")
+	return entry.Subresource == "" &&
+		(entry.Operation == metav1.ManagedFieldsOperationApply || named || manages(entry, "metadata", "annotations", "meta.helm.sh/release-name"))
+}
+
+func manages(entry metav1.ManagedFieldsEntry, path ...string) bool {
+	fields, _ := json.Marshal(entry.FieldsV1) // after an error, it has no field
+	return Has(fields, "f:", path)
 }
 
 // Of returns the names of the deploy tools that manage the field with this path, or else that of the controller of the object.
@@ -25,8 +34,7 @@ func Is(entry metav1.ManagedFieldsEntry) bool {
 func Of(object *metav1.ObjectMeta, path ...string) string {
 	var names []string
 	for _, entry := range object.ManagedFields {
-		fields, _ := json.Marshal(entry.FieldsV1) // after an error, it has no field
-		if Is(entry) && Has(fields, "f:", path) {
+		if Is(entry) && manages(entry, path...) {
 			names = append(names, fmt.Sprintf("%.128s", entry.Manager))
 		}
 	}
