@@ -68,10 +68,10 @@ func TestConditionsPolicy(t *testing.T) {
 	)
 	all := func(phase string) string { return strings.ReplaceAll(rejected, "Rejected", phase) + ours }
 	for i, tt := range []struct {
-		name, give string
-		strategy   appsv1.DaemonSetUpdateStrategyType // empty means OnDelete
+		name, give  string
+		strategy    appsv1.DaemonSetUpdateStrategyType // empty means OnDelete
 		steerWrites string                             // replaces the conditions, instead of observing the generation
-		want       string                             // empty means that the write is stored as it is
+		want        string                             // empty means that the write is stored as it is
 	}{
 		{name: "a rejection", give: rejected + ours, want: waits + ours},
 		{name: "a failure", give: all("TooManyFailed"), want: waits + ours},
