@@ -16,7 +16,7 @@ import (
 // TestPromises checks the promises of rollout policies with both programs, while nodes go down, leave and join.
 func TestPromises(t *testing.T) {
 	plane := sharedPlane(t)
-	both := slices.Concat(blameScenarios(), progressScenarios(), damageScenarios(), stageScenarios(), recordScenarios(), accountScenarios(), refusalScenarios())
+	both := slices.Concat(blameScenarios(), progressScenarios(), damageScenarios(), stageScenarios(), recordScenarios(), accountScenarios(), abortScenarios())
 	t.Run("controller", func(t *testing.T) {
 		process := controllers()[0].run(t, plane, launch{replica: "-promises"})
 		runPromises(t, process, appsv1.RollingUpdateDaemonSetStrategyType, slices.Concat(controllerOnlyScenarios(), both))

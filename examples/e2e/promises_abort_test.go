@@ -8,8 +8,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// refusalScenarios are the everyday actions that must not defeat an abort or an approval.
-func refusalScenarios() []policyScenario {
+// abortScenarios are the everyday actions that must not defeat an abort or an approval.
+func abortScenarios() []policyScenario {
 	return []policyScenario{
 		{"restart-after-abort", 3, restartAfterAbort},
 		{"late-commands", 3, lateCommands},
