@@ -52,3 +52,43 @@ func TestReleasedRecord(t *testing.T) {
 	require.NoError(t, json.Unmarshal(text, &written))
 	assert.Subset(t, written, released, "the next write keeps every key and its value")
 }
+
+// releasedFullRecord has all fields, exactly as commit 85f19297 writes them. Clusters store such records, so never change it.
+const releasedFullRecord = `{"version":1,"attempt":7,"started":"2026-03-10T12:00:00Z","stable":"6d4cf56db6","previous":"59b8c7f9d4",` +
+	`"rejected":["7c9f8d6b54","5f6d7c8b49"],"orders":1798243200,"retried":true,"undone":"5f6d7c8b49","undoneOn":["a","b"],` +
+	`"stages":"YxMmgYan","passed":1,"opened":"2026-03-10T12:10:00Z","chosen":["3EyGAeyM","30yGAfGl"],"failed":["30yGAfGl"],` +
+	`"early":["3kyGAe_y"],"podRemoved":["3EyGAeyM"],"pools":{"3kyGAe_y":["3EyGAeyM","30yGAfGl"]},"baked":["3EyGAeyM"],` +
+	`"failures":{"b":"PodBroken"},"sick":["3kyGAe_y"],"suspects":["30yGAfGl"],"tolerated":["3EyGAeyM","3kyGAe_y"],` +
+	`"outages":["2026-03-10T12:05:00Z"],"unsteady":{"3EyGAeyM":"2026-03-10T12:15:00Z"},"awaited":{"d":"2026-03-10T12:20:00Z"},` +
+	`"lastAwaited":"2026-03-10T12:30:00Z","pullWaits":{"e":{"since":"2026-03-10T12:30:00Z","rejection":"OutOfpods","delayed":true}},` +
+	`"skipPulls":true,"promoted":true,"staleApproval":true,"keepStable":true}`
+
+// TestReleasedFullRecord reads releasedFullRecord, and writes it again.
+func TestReleasedFullRecord(t *testing.T) {
+	at := func(minute int) time.Time { return time.Date(2026, 3, 10, 12, minute, 0, 0, time.UTC) }
+	type set = []rollout.Digest
+	a, b, c := rollout.DigestOf("a"), rollout.DigestOf("b"), rollout.DigestOf("c")
+	attempt := rollout.Attempt{Rules: rollout.Rules{
+		KeepStable: true, Stages: []*rollout.Stage{{Nodes: intstr.FromInt32(2)}, {Nodes: intstr.FromString("50%")}},
+	}}
+	stored, err := rollout.ParseRecord([]byte(releasedFullRecord))
+	require.NoError(t, err)
+	attempt.Resume(stored)
+	assert.Equal(t, rollout.Record{
+		Version: 1, Attempt: 7, Started: at(0), Stable: "6d4cf56db6", Previous: "59b8c7f9d4",
+		Rejected: []string{"7c9f8d6b54", "5f6d7c8b49"}, Orders: 1798243200, Retried: true, Undone: "5f6d7c8b49", UndoneOn: []string{"a", "b"},
+		Stages: stored.Stages, Passed: 1, Opened: at(10), Chosen: set{a, b}, Failed: set{b}, Early: set{c}, PodRemoved: set{a},
+		Pools: map[rollout.Digest]set{c: {a, b}}, Baked: set{a}, Failures: map[string]rollout.Reason{"b": rollout.PodBroken},
+		Sick: set{c}, Suspects: set{b}, Tolerated: set{a, c}, Outages: []time.Time{at(5)}, Unsteady: map[rollout.Digest]time.Time{a: at(15)},
+		Awaited: map[string]time.Time{"d": at(20)}, LastAwaited: at(30),
+		PullWaits: map[string]rollout.PullWait{"e": {Since: at(30), Rejection: "OutOfpods", Delayed: true}},
+		SkipPulls: true, Promoted: true, StaleApproval: true, KeepStable: true,
+	}, attempt.Record)
+
+	text, err := json.Marshal(attempt.Record)
+	require.NoError(t, err)
+	var released, written map[string]any
+	require.NoError(t, json.Unmarshal([]byte(releasedFullRecord), &released))
+	require.NoError(t, json.Unmarshal(text, &written))
+	assert.Subset(t, written, released, "the next write keeps every key and its value")
+}

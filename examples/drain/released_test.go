@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -58,7 +59,7 @@ func TestReleasedExitStatuses(t *testing.T) {
 	}
 }
 
-// releasedCluster serves the named nodes, and sends each patch to the channel. There is a node for each state that commit 1883398 stores.
+// releasedCluster serves the named nodes, and sends each patch to the channel. There is a node for each state that a release stores.
 func releasedCluster(t *testing.T, patches chan<- [2]string, names ...string) http.Handler {
 	t.Helper()
 	pod := func(node, token string) string {
@@ -90,17 +91,23 @@ func releasedCluster(t *testing.T, patches chan<- [2]string, names ...string) ht
 	}
 	list := func(items ...string) string { return `{"items":[` + strings.Join(items, ",") + `]}` }
 	serve("GET /apis/apps/v1/namespaces/storage/daemonsets/driver", `{"metadata":{"uid":"u"},"spec":{"selector":{"matchLabels":{"a":"b"}}}}`)
-	serve("GET /api/v1/namespaces/storage/pods", list(pod("requested", token), pod("empty", token), pod("updated", ""), pod("earlier-cordon", "")))
+	serve("GET /api/v1/namespaces/storage/pods", list(pod("requested", token), pod("empty", token), pod("updated", ""), pod("earlier-cordon", ""),
+		pod("occupied", token), pod("late-pod", token)))
 	nodes := map[string]string{
 		"requested": `{"metadata":{"name":"requested","resourceVersion":"1"}}`,
 		"empty":     cordoned("empty", "working", mark), "updated": cordoned("updated", token, mark), "earlier-cordon": cordoned("earlier-cordon", token, ""),
+		"occupied": cordoned("occupied", "working", mark), "late-pod": cordoned("late-pod", "working", mark+`,"daemonplan.dev/drain-cutoff":"2026-03-10T11:59:59Z"`),
 	}
 	var served []string
 	for _, name := range names {
 		served = append(served, nodes[name])
 	}
 	serve("GET /api/v1/nodes", list(served...))
-	serve("GET /api/v1/pods", list())
+	var others []string
+	if slices.Contains(names, "occupied") || slices.Contains(names, "late-pod") {
+		others = append(others, `{"metadata":{"name":"web","creationTimestamp":"2026-03-10T12:00:00Z","ownerReferences":[{"kind":"ReplicaSet","controller":true}]}}`)
+	}
+	serve("GET /api/v1/pods", list(others...))
 	serve("PATCH /api/v1/nodes/", "{}")
 	return mux
 }
@@ -116,11 +123,15 @@ func TestReleasedNodes(t *testing.T) {
 		"empty":          patch(`"6d4cf56db6-2-17"`, `"cordoned"`, true),
 		"updated":        patch("null", "null", false),
 		"earlier-cordon": patch("null", "null", true),
+		"occupied":       patch(`"working"`, `"cordoned","daemonplan.dev/drain-cutoff":"2026-03-10T12:00:00Z"`, true),
+		"late-pod":       patch(`"6d4cf56db6-2-17"`, `"cordoned","daemonplan.dev/drain-cutoff":null`, true),
 	}
 	for _, test := range []struct{ name, flags, nodes string }{
 		{"no node is held", "", "requested"},
 		{"more nodes are held than the limit", "", "empty updated earlier-cordon"},
 		{"the flag raises the limit", "-max-held=4", "requested empty updated earlier-cordon"},
+		{"the newest pod gives the cutoff", "", "occupied"},
+		{"a pod after the cutoff stays", "", "late-pod"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			t.Parallel()

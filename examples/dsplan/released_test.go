@@ -49,6 +49,9 @@ func TestReleasedExitStatuses(t *testing.T) {
 	assert.Zero(t, dsplan(complete, "status", "-f", "-").status)
 	assert.Zero(t, dsplan("", "plan", "-f", "testdata/problems.yaml", "-o", "summary").status)
 	assert.Zero(t, dsplan("", "help", "BudgetExhausted").status)
+	for _, name := range []string{"version", "-version", "--version"} {
+		assert.Zero(t, dsplan("", name).status, name)
+	}
 	assert.Zero(t, dsplan("", "simulate", "-f", "testdata/problems.yaml", "-image", "agent=v2", "-o", "html").status)
 }
 

@@ -28,9 +28,11 @@ type release struct {
 }
 
 func releases() []release {
+	const steered, controlled = appsv1.OnDeleteDaemonSetStrategyType, appsv1.RollingUpdateDaemonSetStrategyType
 	return []release{
 		{"d736b10", releasedSteerScenarios(), releasedControllerScenarios(), false},
-		{"1883398", releasedRecordScenarios(appsv1.OnDeleteDaemonSetStrategyType), releasedRecordScenarios(appsv1.RollingUpdateDaemonSetStrategyType), true},
+		{"1883398", releasedRecordScenarios(steered, undoneIsStable), releasedRecordScenarios(controlled, undoneIsStable), true},
+		{"85f19297", releasedOrderScenarios(steered), releasedOrderScenarios(controlled), true},
 	}
 }
 
@@ -159,7 +161,7 @@ func releasedControllerScenarios() []migrationScenario {
 }
 
 // releasedRecordScenarios returns the scenarios for a release whose programs write the record of a rollout.
-func releasedRecordScenarios(strategy appsv1.DaemonSetUpdateStrategyType) []migrationScenario {
+func releasedRecordScenarios(strategy appsv1.DaemonSetUpdateStrategyType, record undoRecord) []migrationScenario {
 	install := func(f *fixture) policyFixture {
 		s := policyFixture{f, strategy}
 		s.install(manualCanary, wideBudget)
@@ -193,9 +195,33 @@ func releasedRecordScenarios(strategy appsv1.DaemonSetUpdateStrategyType) []migr
 			s.waitForVersions("v1:4")
 			approve(s, migrate, 12)
 		}},
-		{"running-undo", func(f *fixture, migrate func()) { continueUndo(policyFixture{f, strategy}, migrate) }},
-		{"fix-during-undo", func(f *fixture, migrate func()) { failDuringUndo(policyFixture{f, strategy}, migrate) }},
+		{"running-undo", func(f *fixture, migrate func()) { continueUndo(policyFixture{f, strategy}, record, migrate) }},
+		{"fix-during-undo", func(f *fixture, migrate func()) { failDuringUndo(policyFixture{f, strategy}, record, migrate) }},
 	}
+}
+
+// releasedOrderScenarios returns the scenarios for a release whose programs also obey orders.
+func releasedOrderScenarios(strategy appsv1.DaemonSetUpdateStrategyType) []migrationScenario {
+	return append(releasedRecordScenarios(strategy, targetIsStable), migrationScenario{"aborted", func(f *fixture, migrate func()) {
+		s := policyFixture{f, strategy}
+		s.install(manualCanary+"\nkeepSpec: true", wideBudget)
+		s.waitUntilStable()
+		s.change(image("v2"))
+		s.waitForPhase(steer.AwaitingApproval)
+		hash := s.pods()[s.nodesWithV2()[0]].Labels[appsv1.ControllerRevisionHashLabelKey]
+		s.mustShell("kubectl annotate daemonset agent daemonplan.dev/order='1 reject " + hash + "'")
+		s.waitForRejection("v1:3 v2:1", "v1:4")
+		s.mustShell("kubectl annotate daemonset agent daemonplan.dev/order-") // now only the record has the rejection
+		s.change(s.withPolicy("keepSpec: true"))                              // and nothing else stops the update
+		message := s.settlesIn(steer.Rejected)
+		migrate()
+		s.waitForRejection("v1:3 v2:1", "v1:4")
+		_, retry, found := strings.Cut(message, "run: ")
+		require.True(s.t, found, message)
+		s.mustShell(retry)
+		s.waitForPhase(steer.Complete)
+		s.waitForVersions("v2:4")
+	}})
 }
 
 // migrateCanary starts a canary with the image v2, and requires that the next program continues its record. It returns the

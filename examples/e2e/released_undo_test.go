@@ -11,9 +11,15 @@ import (
 	"github.com/daemonplan/daemonplan/examples/e2e/controlplane"
 )
 
+// undoRecord returns the keys "stable" and "previous" that a release stores during an undo.
+type undoRecord func(target, undone string) []any
+
+func undoneIsStable(target, undone string) []any { return []any{undone, target} }
+func targetIsStable(target, _ string) []any      { return []any{target, nil} }
+
 // migrateUndo makes v2 stable, and lets the earlier program begin the undo to v1 with this policy. The migration happens when one node is
 // back, and the pod of the second node does not terminate. A call of the result lets that pod terminate.
-func (s policyFixture) migrateUndo(spec string, migrate func()) (proceed func()) {
+func (s policyFixture) migrateUndo(spec string, want undoRecord, migrate func()) (proceed func()) {
 	s.t.Helper()
 	s.install("maxUnavailable: 1")
 	first := s.waitUntilStable()
@@ -30,20 +36,20 @@ func (s policyFixture) migrateUndo(spec string, migrate func()) (proceed func())
 	})
 	s.waitUntilIdle()
 	record := s.storedRecord(first)
-	require.Equal(s.t, []any{second, first}, []any{record["stable"], record["previous"]}, "the earlier program keeps v2 stable during the undo")
+	require.Equal(s.t, want(first, second), []any{record["stable"], record["previous"]}, "the record of the earlier program")
 	migrate()
 	return func() { s.annotatePod(slow, controlplane.NeverTerminates, "null") }
 }
 
 // continueUndo has a policy that would stop any other update after one node.
-func continueUndo(s policyFixture, migrate func()) {
-	s.migrateUndo(manualCanary, migrate)()
+func continueUndo(s policyFixture, record undoRecord, migrate func()) {
+	s.migrateUndo(manualCanary, record, migrate)()
 	s.waitForPhase(steer.Complete)
 	s.requirePods("v1:4", 2*migrationNodes)
 }
 
-func failDuringUndo(s policyFixture, migrate func()) {
-	proceed := s.migrateUndo("maxFailed: {pods: 1, deadline: 5m, rollback: true}", migrate)
+func failDuringUndo(s policyFixture, record undoRecord, migrate func()) {
+	proceed := s.migrateUndo("maxFailed: {pods: 1, deadline: 5m, rollback: true}", record, migrate)
 	target := s.get().Spec.Template
 	s.change(s.crashing())
 	s.waitForSync()

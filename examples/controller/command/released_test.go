@@ -52,6 +52,7 @@ func TestReleasedRoutes(t *testing.T) {
 		`daemonplan_syncs_total{.*\boutcome="succeeded"`, `daemonplan_writes_total{.*\boutcome=.*\bverb="create_pod"`,
 		"TYPE daemonplan_rollout_stalled gauge", `daemonplan_rollout_stalled{name="canary",namespace="ops"}`,
 		"TYPE daemonplan_rollout_needs_help gauge", `daemonplan_rollout_needs_help{name="canary",namespace="ops"}`,
+		"TYPE daemonplan_rollout_left_out_nodes gauge", `daemonplan_rollout_left_out_nodes{name="canary",namespace="ops"}`,
 	} {
 		assert.Regexp(t, pattern, metrics)
 	}

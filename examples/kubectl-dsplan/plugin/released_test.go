@@ -2,12 +2,15 @@ package plugin_test
 
 import (
 	"encoding/json"
+	"fmt"
+	"io"
 	"net/http"
 	"os"
 	"path"
 	"strings"
 	"testing"
 
+	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/plantest"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 	"github.com/stretchr/testify/assert"
@@ -21,7 +24,8 @@ func TestReleasedFlags(t *testing.T) {
 	const (
 		kubectl = "-n=demo --namespace=demo --context=c --cluster=c --user=u --kubeconfig=file -s=address --server=address --token=t " +
 			"--as=u --as-group=g --as-uid=1 --as-user-extra=k=v --cache-dir=folder --certificate-authority=file --client-certificate=file " +
-			"--client-key=file --disable-compression --insecure-skip-tls-verify --request-timeout=1s --tls-server-name=name --help "
+			"--client-key=file --disable-compression --insecure-skip-tls-verify --request-timeout=1s --tls-server-name=name --help " +
+			"--proxy-url=address "
 		output = "-o=json --output=json "
 		read   = output + "-A --all-namespaces "
 		shared = "--burst=1 --policy=file "
@@ -38,7 +42,7 @@ func TestReleasedFlags(t *testing.T) {
 		"dump":    read,
 		"steer":   write + "--policy=file --timeout=1s",
 		"approve": write, "verdict": write, "pause": write, "resume": write, "abort": write, "hand-back": write,
-		"help": "",
+		"help": "", "retry": write, "version": "",
 	} {
 		for flag := range strings.FieldsSeq(kubectl + flags) {
 			out, exit := askServer(t, http.NotFound, name, flag, "-h")
@@ -122,6 +126,58 @@ func TestReleasedExitStatuses(t *testing.T) {
 		check(http.NotFound, "", 1)
 		check(tt.server, "--unknown", 2)
 	}
-	out, exit := askServer(t, http.NotFound, "help", "BudgetExhausted")
-	assert.Zero(t, exit, out)
+	for _, line := range []string{"help BudgetExhausted", "version", "--version"} {
+		out, exit := askServer(t, http.NotFound, strings.Fields(line)...)
+		assert.Zero(t, exit, "%s: %s", line, out)
+	}
+}
+
+// TestReleasedRejection contains the exit statuses for a rejected revision, and the order that a retry stores. Never remove or change an entry.
+func TestReleasedRejection(t *testing.T) {
+	for _, tt := range []struct {
+		give string
+		want int
+	}{
+		{"status agent", 4},
+		{"status agent --watch", 4},
+		{"retry agent --dry-run", 0},
+		{"retry agent --unknown", 2},
+		{"retry agent", 0},
+	} {
+		var patches []string
+		out, exit := askServer(t, rejectedServer(t, &patches), strings.Fields(tt.give+" -n demo")...)
+		assert.Equal(t, tt.want, exit, "%s: %s", tt.give, out)
+		if tt.give == "retry agent" {
+			assert.Contains(t, strings.Join(patches, ""), `"daemonplan.dev/order":"2 retry `)
+		}
+	}
+	out, exit := askServer(t, http.NotFound, "retry", "agent", "-n=demo")
+	assert.Equal(t, 1, exit, out)
+}
+
+// rejectedServer serves an update whose revision is rejected. A program records the first patch as a retry.
+func rejectedServer(t *testing.T, patches *[]string) http.HandlerFunc {
+	t.Helper()
+	rest := releasedServer(t, "{canary: {nodes: 1}}", "agent:v1")
+	v1, v2 := plantest.DaemonSet("demo/agent", plantest.Image("agent:v1")), plantest.DaemonSet("demo/agent", plantest.Image("agent:v2"), plantest.OnDelete())
+	revisions := plantest.Snapshot(v2, v1, v2).Objects.Revisions
+	return func(w http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodPatch {
+			patch, err := io.ReadAll(r.Body)
+			assert.NoError(t, err)
+			*patches = append(*patches, string(patch))
+		}
+		if path.Base(r.URL.Path) != "controllerrevisions" {
+			rest(w, r)
+			return
+		}
+		record := fmt.Sprintf(`{"version":1,"attempt":2,"orders":1,"rejected":[%q]}`, revisions[1].Labels["controller-revision-hash"])
+		if len(*patches) > 0 {
+			record = `{"version":1,"attempt":2,"orders":2}`
+		}
+		revisions[1].Annotations = map[string]string{daemonset.RecordAnnotation: record}
+		w.Header().Set("Content-Type", "application/json")
+		list := map[string]any{"apiVersion": "apps/v1", "kind": "ControllerRevisionList", "metadata": metav1.ListMeta{}, "items": revisions}
+		assert.NoError(t, json.NewEncoder(w).Encode(list))
+	}
 }
