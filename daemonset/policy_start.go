@@ -106,10 +106,17 @@ func (a *attempt) oldestPod() *pod {
 			oldest = p
 		}
 	}
-	if allUpdated {
+	if allUpdated || !a.canRecord() && a.hasEnded() {
 		return nil
 	}
 	return oldest
+}
+
+// hasEnded reports whether the old pods terminate, and no node waits for their replacement. Without a record, they must not make
+// their revision stable again, because keepStable would bring them back on the nodes that the new template excludes.
+func (a *attempt) hasEnded() bool {
+	waits := func(n *node) bool { return n.onlyTerminates() && n.decision.ShouldContinueRunning() }
+	return a.outdated == 0 && a.hasPod(func(p *pod) bool { return p.updated }) && !slices.ContainsFunc(a.nodes, waits)
 }
 
 // undoneRelease returns the release that a way back undoes, and the nodes on which it failed. Only a release that failed or was
