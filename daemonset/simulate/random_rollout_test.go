@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -13,11 +14,32 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/simulate"
+	"github.com/daemonplan/daemonplan/internal/gen"
 	"github.com/daemonplan/daemonplan/rollout"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
 
 func pick[T any](r *rand.Rand, values ...T) T { return values[r.IntN(len(values))] }
+
+// TestRandomRolloutsPassTheAudit also requires that no rollout uses up its work while the clock stands still.
+func TestRandomRolloutsPassTheAudit(t *testing.T) {
+	seeds := []uint64{52847} // without a record, keepStable brings back the pods that the end of the update has deleted
+	for seed := range uint64(gen.Seeds(100, 3000)) {
+		seeds = append(seeds, seed)
+	}
+	plans := 0
+	for _, seed := range seeds {
+		s, o := randomRollout(t, seed)
+		syncs := 0 // before the clock last advanced
+		o.Progress = func(p simulate.Progress) { syncs = p.Syncs }
+		r, err := simulate.Run(t.Context(), s, o)
+		require.NoError(t, err, "seed %d", seed)
+		assert.Empty(t, r.Audit.Violations, "seed %d", seed)
+		assert.Less(t, r.Syncs-syncs, 100, "seed %d", seed)
+		plans += r.Audit.Plans
+	}
+	assert.Greater(t, plans, 5*len(seeds))
+}
 
 // randomRollout returns an update of a small cluster with sick nodes, a random policy and random faults.
 func randomRollout(t *testing.T, seed uint64) (daemonset.Snapshot, simulate.Options) {
