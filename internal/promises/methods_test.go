@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/daemonplan/daemonplan/rollout/policy"
@@ -36,6 +37,16 @@ var methodCases = []string{
 func TestMethods(t *testing.T) {
 	if pairs := runSeeds(t, 400, dice.anySetupWithMethods, methodCases); pairs != nil {
 		checkPairs(t, pairs)
+	}
+}
+
+// TestMethodsWithRareSeeds runs seeds whose case is too rare for TestMethods.
+func TestMethodsWithRareSeeds(t *testing.T) {
+	for seed, name := range map[int]string{312855: "only a new canary beside a tolerated node"} {
+		r := &report{seen: map[string]bool{}}
+		run(t.Context(), seed, dice.anySetupWithMethods, r)
+		assert.Empty(t, r.failure, seed)
+		assert.True(t, r.seen[name], "seed %d no longer has the case %q", seed, name)
 	}
 }
 
