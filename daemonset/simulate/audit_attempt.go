@@ -21,6 +21,7 @@ import (
 type attempt struct {
 	rollout.Attempt
 	recorded     bool               // whether a record exists
+	unnamed      bool               // without a record, whether the account tolerates more nodes than it names
 	passed       int                // stages for which the audit has seen evidence, or which had passed in the snapshot
 	failed       []rollout.Digest   // Record.Failed before the plan
 	tolerated    []rollout.Digest   // Record.Tolerated before the plan
@@ -103,6 +104,7 @@ func (a *attempt) follow(plan daemonset.Plan) {
 	if !a.recorded && plan.Rollout != nil {
 		a.Record.Stable = plan.Rollout.Stable
 		a.Record.Sick, a.Record.Tolerated = leftOut(plan.Rollout, rollout.Sick), leftOut(plan.Rollout, rollout.Tolerated)
+		a.unnamed = plan.Rollout.Tolerated > len(a.Record.Tolerated)
 	}
 	a.StableHashes = []string{a.Record.Stable}
 	if a.IsWayBack() || a.recorded && !a.Record.KeepStable {

@@ -23,7 +23,10 @@ func pick[T any](r *rand.Rand, values ...T) T { return values[r.IntN(len(values)
 
 // TestRandomRolloutsPassTheAudit also requires that no rollout uses up its work while the clock stands still.
 func TestRandomRolloutsPassTheAudit(t *testing.T) {
-	seeds := []uint64{52847} // without a record, keepStable brings back the pods that the end of the update has deleted
+	seeds := []uint64{
+		52847,  // without a record, keepStable must not bring back the pods that the end of the update has deleted
+		612103, // without a record, a removed node that is not tolerated counts for the percentage of a step
+	}
 	for seed := range uint64(gen.Seeds(100, 3000)) {
 		seeds = append(seeds, seed)
 	}
