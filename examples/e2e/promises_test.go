@@ -19,7 +19,7 @@ func TestPromises(t *testing.T) {
 	both := slices.Concat(blameScenarios(), progressScenarios(), damageScenarios(), stageScenarios(), recordScenarios(), accountScenarios(), abortScenarios())
 	t.Run("controller", func(t *testing.T) {
 		process := controllers()[0].run(t, plane, launch{replica: "-promises"})
-		runPromises(t, process, appsv1.RollingUpdateDaemonSetStrategyType, slices.Concat(controllerOnlyScenarios(), both))
+		runPromises(t, process, appsv1.RollingUpdateDaemonSetStrategyType, slices.Concat(controllerOnlyScenarios(), lastPodsScenarios(), both))
 	})
 	t.Run("steer", func(t *testing.T) {
 		controllers()[1].run(t, plane, launch{replica: "-promises"})
