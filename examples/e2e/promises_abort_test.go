@@ -6,6 +6,9 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset/steer"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	appsv1 "k8s.io/api/apps/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 // abortScenarios are the everyday actions that must not defeat an abort or an approval.
@@ -60,12 +63,13 @@ func lateCommands(s policyFixture) {
 		_, err := s.shell(command)
 		require.ErrorContains(s.t, err, "nothing was changed")
 	}
-	s.change(image("v3"))
+	fix := func(ds *appsv1.DaemonSet) { image("v3")(ds); ds.Spec.Template.Annotations = nil }
+	s.change(fix)
 	s.waitForPhase(steer.AwaitingApproval)
 	refuses(abort)
 	s.settlesIn(steer.AwaitingApproval)
 	s.abort("")
-	s.change(image("v3"))
+	s.change(fix)
 	s.waitForPhase(steer.Rejected)
 	refuses(retry)
 	s.settlesIn(steer.Rejected)
@@ -81,7 +85,9 @@ func replacedNodes(s policyFixture) {
 	s.addNode(4)
 	s.waitForVersions("v1:2 v2:3")
 	for _, pod := range old {
-		s.scaleDown(pod)
+		require.NoError(s.t, s.client.CoreV1().Nodes().Delete(s.ctx, pod.Spec.NodeName, metav1.DeleteOptions{}))
+		err := s.client.CoreV1().Pods(s.ns).Delete(s.ctx, pod.Name, *metav1.NewDeleteOptions(0))
+		require.True(s.t, err == nil || apierrors.IsNotFound(err), err) // the garbage collector can be first
 	}
 	s.waitForMessage(steer.AwaitingApproval, "not stable without an approval")
 	s.settlesIn(steer.AwaitingApproval)
