@@ -22,6 +22,7 @@ type policyResult struct {
 	pool           Digest                // see observed.pool
 	why            Reason                // the node is left out, needs help or fails
 	outage         *corev1.NodeCondition // nil if the node is ready
+	ranFor         time.Duration         // how long the updated pod ran before the outage; zero without the detail wentDownLate
 	recheck        time.Time             // when an answer changes by itself; zero means never
 }
 
