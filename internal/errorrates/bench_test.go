@@ -16,6 +16,7 @@ import (
 // tally sums up the trials of a scenario.
 type tally struct {
 	trials, correct int
+	harmless        int // trials of a bad release that harmed no node; no other field counts them
 	harm, worstHarm int
 	duration        time.Duration       // of the correct trials
 	wrong           map[string][]uint64 // seeds by ending
@@ -28,6 +29,10 @@ func (s scenario) measure(tb testing.TB, first, seeds uint64) tally {
 	sum := tally{wrong: map[string][]uint64{}, noise: map[string]int{}}
 	for seed := first; seed < first+seeds; seed++ {
 		r := s.run(tb, seed)
+		if !s.release.isGood() && r.harm == 0 {
+			sum.harmless++
+			continue
+		}
 		sum.trials++
 		sum.harm, sum.worstHarm = sum.harm+r.harm, max(sum.worstHarm, r.harm)
 		if r.correct {
@@ -53,7 +58,7 @@ func benchmark(b *testing.B, rules ...rule) {
 	b.Helper()
 	first, seeds := number(b, "DAEMONPLAN_FIRST_SEED", 0), number(b, "DAEMONPLAN_SEEDS", 200)
 	for _, p := range []profile{calm, spot} {
-		for _, size := range []int{10, 100, 1000} {
+		for _, size := range []int{1, 2, 3, 5, 10, 20, 100, 1000} {
 			for _, rule := range rules {
 				for _, release := range releases {
 					s := scenario{profile: p, size: size, rule: rule, release: release, trace: seeds == 1}
@@ -94,6 +99,7 @@ func (sum tally) report(b *testing.B, r release) {
 		b.ReportMetric(100*float64(len(sum.wrong[neverComplete]))/trials, "%only-updated")
 		b.ReportMetric(sum.duration.Minutes()/float64(max(1, sum.correct)), "minutes")
 	} else {
+		b.ReportMetric(float64(sum.harmless), "harmless")
 		b.ReportMetric(100*float64(sum.correct)/trials, "%stopped")
 		b.ReportMetric(float64(sum.harm)/trials, "harmed-mean")
 		b.ReportMetric(float64(sum.worstHarm), "harmed-max")

@@ -1,9 +1,6 @@
 package errorrates_test
 
 import (
-	"context"
-	"slices"
-
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -13,8 +10,8 @@ import (
 
 	"github.com/daemonplan/daemonplan/clusterapi"
 	"github.com/daemonplan/daemonplan/clusterapi/fake"
+	"github.com/daemonplan/daemonplan/clusterapi/steering"
 	"github.com/daemonplan/daemonplan/daemonset"
-	"github.com/daemonplan/daemonplan/daemonset/steer"
 	"github.com/daemonplan/daemonplan/internal/ptr"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
@@ -73,35 +70,20 @@ type programs struct {
 	handlers []fake.Handlers
 }
 
-// syncFunc is a clusterapi.Syncer.
-type syncFunc func(context.Context, types.NamespacedName) (clusterapi.Result, error)
-
-func (f syncFunc) Sync(ctx context.Context, key types.NamespacedName) (clusterapi.Result, error) {
-	return f(ctx, key)
-}
-
 // startPrograms starts the controller, and the program that steers if the rule needs it.
 func (t *trial) startPrograms() {
 	options := daemonset.Options{Policy: policy.FromAnnotation(policy.Annotation)}
 	if !t.rule.steered {
 		controller := t.newDriver(clusterapi.Config{Options: options, Conditions: true})
-		t.start(controller, controller.Sync)
+		t.start(controller, controller)
 		return
 	}
-	steering := steer.Options{Plan: options, Record: true}
-	controller, steerer := t.newDriver(clusterapi.Config{}), t.newDriver(clusterapi.Config{Options: steering.PlanOptions()})
-	t.start(controller, controller.Sync)
-	t.start(steerer, func(ctx context.Context, key types.NamespacedName) (clusterapi.Result, error) {
-		return steerer.SyncWith(ctx, key, func(o *clusterapi.Observation) (daemonset.Plan, error) {
-			plan, err := steerer.Plan(o)
-			if err != nil {
-				return plan, err
-			}
-			decision := steer.Decide(o.DaemonSet(), plan, o.Now(), steering)
-			t.writeConditions(o, decision.Conditions)
-			return decision.Plan, nil
-		})
-	})
+	config := clusterapi.Config{Options: options, Select: func(*appsv1.DaemonSet) bool { return true }}
+	newSyncer, err := steering.Configure(&config, t.client, steering.Options{Program: "example.com/steer"})
+	require.NoError(t.tb, err)
+	controller, steerer := t.newDriver(clusterapi.Config{}), t.newDriver(config)
+	t.start(controller, controller)
+	t.start(steerer, newSyncer(steerer))
 }
 
 func (t *trial) newDriver(c clusterapi.Config) *clusterapi.Driver {
@@ -111,8 +93,8 @@ func (t *trial) newDriver(c clusterapi.Config) *clusterapi.Driver {
 	return driver
 }
 
-func (t *trial) start(driver *clusterapi.Driver, sync syncFunc) {
-	runner, err := clusterapi.NewRunner(sync, clusterapi.RunnerOptions{Now: t.cluster.Now, OnSync: func(r clusterapi.SyncRecord) {
+func (t *trial) start(driver *clusterapi.Driver, syncer clusterapi.Syncer) {
+	runner, err := clusterapi.NewRunner(syncer, clusterapi.RunnerOptions{Now: t.cluster.Now, OnSync: func(r clusterapi.SyncRecord) {
 		require.NoError(t.tb, r.Err, "seed %d", t.seed)
 		t.deliver()
 	}})
@@ -125,20 +107,6 @@ func (t *trial) start(driver *clusterapi.Driver, sync syncFunc) {
 		Revision:  func(old, revision *appsv1.ControllerRevision) { runner.Add(mapper.Revision(old, revision)...) },
 		Node:      func(old, node *corev1.Node) { runner.Add(mapper.Node(old, node)...) },
 	})
-}
-
-func (t *trial) writeConditions(o *clusterapi.Observation, conditions []appsv1.DaemonSetCondition) {
-	if len(conditions) == 0 {
-		return
-	}
-	ds := o.DaemonSet().DeepCopy()
-	for _, c := range conditions {
-		sameType := func(old appsv1.DaemonSetCondition) bool { return old.Type == c.Type }
-		ds.Status.Conditions = append(slices.DeleteFunc(ds.Status.Conditions, sameType), c)
-	}
-	stored, err := fake.UpdateStatus(t.cluster, ds)
-	require.NoError(t.tb, err)
-	o.ExpectUpdate(stored)
 }
 
 // deliver passes all new events to the nodes and the programs.

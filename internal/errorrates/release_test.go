@@ -13,6 +13,7 @@ type release struct {
 	breaks           func(*node) bool // nil for a good release
 	earliest, latest time.Duration    // how long a container runs first; a trial draws one time for all nodes
 	killsNode        bool             // otherwise the container crashes
+	staysDown        bool             // no autoscaler replaces a killed node
 }
 
 var (
@@ -57,7 +58,7 @@ func (n *node) strike() {
 	}
 	if !n.release.killsNode {
 		n.crash()
-	} else if n.loseContact() {
+	} else if n.loseContact() && !n.release.staysDown {
 		n.after(n.dice.between(3*time.Minute, 20*time.Minute), n.replace)
 	}
 }

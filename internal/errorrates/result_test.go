@@ -37,8 +37,17 @@ func (t *trial) evaluate() {
 	t.logf("%s", t.ending)
 	if !t.release.isGood() {
 		t.runFor(aftermath)
-		t.correct = t.isRolledBack() || t.oldImageRemains()
+		t.correct = t.isStopped()
 	}
+}
+
+// isStopped reports whether a bad release was kept from the cluster. A cluster can be too small to keep an old pod. The release
+// must then be rejected, and the controller must have taken it from all working nodes. Steering leaves that to the deploy tool.
+func (t *trial) isStopped() bool {
+	if t.ending == complete || t.ending == falseComplete {
+		return false
+	}
+	return t.runs(oldImage) || t.isRejected() && (t.rule.steered || !t.runs(newImage))
 }
 
 // currentEnding returns an empty string while the release continues.
@@ -50,11 +59,11 @@ func (t *trial) currentEnding() string {
 		return rolledBack
 	case stalled.Status == corev1.ConditionTrue:
 		return stalledPrefix + stalled.Reason
-	case t.reportsEnd() && t.oldImageRemains():
+	case t.reportsEnd() && t.runs(oldImage):
 		return falseComplete
 	case t.reportsEnd():
 		return complete
-	case idle && t.oldImageRemains():
+	case idle && t.runs(oldImage):
 		return stuck
 	case idle:
 		return neverComplete
@@ -63,12 +72,16 @@ func (t *trial) currentEnding() string {
 }
 
 // isRolledBack is false with steering, where the pods of a rejected release stay until a deploy tool goes back.
-func (t *trial) isRolledBack() bool {
-	return condition(t.ds, "Stalled").Reason == "Rejected" && !t.rule.steered
+func (t *trial) isRolledBack() bool { return t.isRejected() && !t.rule.steered }
+
+func (t *trial) isRejected() bool {
+	c := condition(t.ds, "Stalled")
+	return c.Status == corev1.ConditionTrue && c.Reason == "Rejected"
 }
 
-func (t *trial) oldImageRemains() bool {
-	return slices.ContainsFunc(t.nodes, func(n *node) bool { return n.works() && n.daemon != nil && n.daemon.image == oldImage })
+// runs reports whether a working node has a pod with the image.
+func (t *trial) runs(image string) bool {
+	return slices.ContainsFunc(t.nodes, func(n *node) bool { return n.works() && n.daemon != nil && n.daemon.image == image })
 }
 
 // reportsEnd reports whether a pipeline that waits for the release would now continue.

@@ -53,8 +53,17 @@ type trial struct {
 	timers                      map[time.Duration][]func()
 }
 
-// run installs the old image, starts the noise, and releases the new image.
+// run releases the new image in a new cluster.
 func (s scenario) run(tb testing.TB, seed uint64) result {
+	tb.Helper()
+	t := s.prepare(tb, seed)
+	t.deploy(newImage)
+	t.evaluate()
+	return t.result
+}
+
+// prepare installs the old image, and starts the noise.
+func (s scenario) prepare(tb testing.TB, seed uint64) *trial {
 	tb.Helper()
 	t := &trial{
 		scenario: s, result: result{noise: map[string]int{}}, tb: tb, seed: seed, toleratesAll: seed%2 == 0, hasProbe: seed/2%2 == 0,
@@ -65,12 +74,14 @@ func (s scenario) run(tb testing.TB, seed uint64) result {
 	t.startNoise()
 	t.runFor(leadTime)
 	t.ensureUnluckyNode()
-	_, err := fake.Edit(t.cluster, key, func(ds *appsv1.DaemonSet) { ds.Spec.Template.Spec.Containers[0].Image = newImage })
-	require.NoError(tb, err)
+	return t
+}
+
+func (t *trial) deploy(image string) {
+	_, err := fake.Edit(t.cluster, key, func(ds *appsv1.DaemonSet) { ds.Spec.Template.Spec.Containers[0].Image = image })
+	require.NoError(t.tb, err)
 	t.released, t.lastProgress = t.now, t.now
 	t.logf("release; probe %t, tolerates all %t, time to failure %s", t.hasProbe, t.toleratesAll, t.timeToFailure.Round(time.Second))
-	t.evaluate()
-	return t.result
 }
 
 // install creates a cluster in which the old image has run on all nodes for a day.
