@@ -77,8 +77,13 @@ func benchmark(b *testing.B, rules ...rule) {
 
 // trials returns how many of the seeds the benchmark runs. Most time goes to good releases with a policy, whose errors are rare.
 func (s scenario) trials(seeds uint64) uint64 {
-	if s.size > 100 {
+	switch {
+	case s.trace:
+		return 1
+	case s.size > 100:
 		seeds /= 10
+	case s.size <= 20:
+		seeds *= 5
 	}
 	if !s.release.isGood() {
 		seeds /= 4

@@ -5,8 +5,9 @@
 //
 //   - A good release finishes if the status reports the end, and no working node runs the old image. It must not be rolled
 //     back, Stalled or without progress for an hour. Without a policy, the end is that of "kubectl rollout status".
-//   - A bad release is stopped if it is rolled back, or if a working node still runs the old image at the end.
-//   - A node is harmed if the release breaks it, and the old image would have worked there.
+//   - A bad release is stopped if the status does not report the end, and a working node runs the old image half an hour later.
+//     Without such a node, the release must be rejected, and the controller must have taken it from all working nodes.
+//   - A node is harmed if the release breaks it, and the old image would have worked there. A bad release that harms no node does not count.
 //
 // The evaluation reads the DaemonSet and the true state of the nodes. It shares no code with the policies, and never parses the record.
 //
