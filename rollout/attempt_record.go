@@ -64,7 +64,7 @@ type Record struct {
 	Sick      []Digest             `json:"sick,omitempty"`      // nodes on which the daemon was broken before an update; the next attempt keeps them
 	Suspects  []Digest             `json:"suspects,omitempty"`  // nodes whose pod was broken before the undo, until they work or turn out to be sick
 	Tolerated []Digest             `json:"tolerated,omitempty"` // failing nodes within Rules.Tolerate, including removed nodes
-	Outages   []time.Time          `json:"outages,omitempty"`   // when many untouched nodes became unreachable
+	Outages   []time.Time          `json:"outages,omitempty"`   // when many nodes became unreachable together
 	Unsteady  map[Digest]time.Time `json:"unsteady,omitempty"`  // when a pod became ready again, until it is available and has baked
 
 	Awaited     map[string]time.Time `json:"awaited,omitempty"`    // since when some nodes have waited for a create; see Totals.Await

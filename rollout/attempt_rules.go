@@ -21,8 +21,8 @@ type Rules struct {
 	MaxFailed *FailureLimit // if it is nil, a failing node only uses the budget and keeps its stage open
 	Method    Method
 	// Tolerate leaves out sick nodes, and this number of other failing nodes. A percentage is of the nodes on which the update works,
-	// or of a fifth of all nodes if that is more. It never exceeds that share of all nodes, rounded down. If Tolerate is nil, the
-	// update waits for all these nodes.
+	// or of a fifth of all nodes if that is more. It never exceeds that share of all nodes. The share is rounded down, unless the
+	// failing nodes only lack their images, or are new or down among at least 20 nodes. If Tolerate is nil, the update waits for all these nodes.
 	Tolerate *intstr.IntOrString
 
 	Analysis       bool // a stage passes only if the pods of its members have PassedLabel
