@@ -66,6 +66,7 @@ func TestFailedReleaseGoesBackWithoutAvailableStablePod(t *testing.T) {
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			underBothPrograms(t, scenario{profile: quiet, size: test.size, release: test.give}, func(t *testing.T, got *trial) {
+				t.Helper()
 				if test.before != nil {
 					test.before(got)
 					got.runFor(leadTime)
@@ -96,6 +97,7 @@ func TestFailedReleaseGoesBackWithoutAvailableStablePod(t *testing.T) {
 
 func TestOnlyNodeBakes(t *testing.T) {
 	underBothPrograms(t, scenario{profile: quiet, size: 1, release: good}, func(t *testing.T, got *trial) {
+		t.Helper()
 		got.deploy(newImage)
 		got.runFor(9 * time.Minute)
 		require.True(t, got.runs(newImage))
