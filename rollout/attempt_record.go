@@ -183,6 +183,24 @@ func sortedSet(list []Digest) []Digest {
 	return slices.Compact(list)
 }
 
+// changeSet returns a copy of the set with some nodes removed and others added.
+func changeSet(set, removed []Digest, added []*policyResult) []Digest {
+	return sortedSet(append(without(set, removed), digestsOf(added)...))
+}
+
+// without returns a copy of the set without the elements of another set.
+func without(set, removed []Digest) []Digest {
+	return slices.DeleteFunc(slices.Clone(set), func(d Digest) bool { return inSet(removed, d) })
+}
+
+func digestsOf(nodes []*policyResult) []Digest {
+	var set []Digest
+	for _, n := range nodes {
+		set = append(set, DigestOf(n.name))
+	}
+	return sortedSet(set)
+}
+
 func inSet(set []Digest, d Digest) bool {
 	return len(set) > 0 && search(set, d) // most sets are empty, and the compiler inlines this test
 }
