@@ -15,7 +15,7 @@ import (
 // nextCause returns the value of Record.Cause. It keeps the first cause, because the pod that shows it is soon replaced.
 func (a *attempt) nextCause(r *rollout.Record) string {
 	switch {
-	case len(r.Failures)+len(r.UndoneOn) == 0:
+	case len(r.Failures) == 0 && r.Undone == "":
 		return ""
 	case r.Cause != "" || len(r.Failures) == 0:
 		return r.Cause

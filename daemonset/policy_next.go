@@ -3,6 +3,7 @@ package daemonset
 import (
 	"slices"
 
+	"github.com/daemonplan/daemonplan/daemonset/internal/advice"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -22,13 +23,16 @@ func (h *history) withOrder(r rollout.Record, hash string, o order) rollout.Reco
 	if r.Orders = o.number; o.rejects {
 		if o.hash == hash && !slices.Contains(r.Rejected, hash) {
 			r.Undone, r.UndoneOn = hash, failedNodes(&r)
+			if len(r.Failures) == 0 {
+				r.Cause = advice.Aborted
+			}
 		}
 		reject(&r, o.hash)
 		return r
 	}
 	if slices.Contains(r.Rejected, hash) && h.sameRelease(hash, o.hash) { // the attempt continues, and no pod can clear a failed node that was removed
 		r.Retried = r.Retried || len(r.Failed) > 0
-		r.Failed, r.Failures, r.Undone, r.UndoneOn = nil, nil, "", nil
+		r.Failed, r.Failures, r.Undone, r.UndoneOn, r.Cause = nil, nil, "", nil, ""
 	}
 	r.Rejected = h.withoutRelease(r.Rejected, o.hash)
 	return r

@@ -41,7 +41,7 @@ type Record struct {
 	Retried  bool     `json:"retried,omitempty"`  // a retry came while nodes had failed, so the attempt is not rolled back again
 	Undone   string   `json:"undone,omitempty"`   // the release that failed or was rejected, until the next release begins
 	UndoneOn []string `json:"undoneOn,omitempty"` // the names of the first nodes on which it failed
-	Cause    string   `json:"cause,omitempty"`    // why the first node of Failures or UndoneOn failed, such as CrashLoopBackOff
+	Cause    string   `json:"cause,omitempty"`    // of the first of Failures, or of the end of Undone, such as CrashLoopBackOff or Aborted
 
 	Stages Digest    `json:"stages"`           // of Rules.Stages
 	Passed int       `json:"passed,omitempty"` // the number of passed stages

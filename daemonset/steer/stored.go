@@ -49,20 +49,20 @@ func showReport(plan *daemonset.Plan, s *daemonset.Snapshot, kubectlFlags string
 	}
 	step := advice.StoredStep(r.Phase, r.Message)
 	r.Next = daemonset.NextStep{Action: daemonset.Action(step.Action), Text: step.Text, Command: step.Command}
-	next := r.Next
-	switch { // older programs advise commands that name no revision
-	case next.Action == "":
-		return
-	case next.Action == daemonset.ActionUndo && r.Stable == "":
-		r.SetNext(daemonset.NextStep{})
-		return
-	case next.Action == daemonset.ActionUndo:
-		next.Command = advice.PluginCommand("abort", &ds.ObjectMeta, plan.Revision.Hash)
-	case next.Action == daemonset.ActionResume:
-		next.Command = advice.PluginCommand("resume", &ds.ObjectMeta, plan.Revision.Hash)
+	r.SetNext(forThisRevision(plan, ds, kubectlFlags))
+}
+
+// forThisRevision returns the stored step with a command that names the revision. Older programs advise commands that do not.
+func forThisRevision(plan *daemonset.Plan, ds *appsv1.DaemonSet, kubectlFlags string) daemonset.NextStep {
+	next := plan.Rollout.Next
+	if next.Action == "" || next.Action == daemonset.ActionUndo && plan.Rollout.Stable == "" {
+		return daemonset.NextStep{}
+	}
+	if verb := map[daemonset.Action]string{daemonset.ActionUndo: "abort", daemonset.ActionResume: "resume"}[next.Action]; verb != "" {
+		next.Command = advice.PluginCommand(verb, &ds.ObjectMeta, plan.Revision.Hash)
 	}
 	next.Command = plain.Words(next.Command, kubectlFlags)
-	r.SetNext(next)
+	return next
 }
 
 // isOutOfDate reports whether the DaemonSet or its revisions contradict the stored phase, which is that of the plan.

@@ -45,12 +45,11 @@ func (s *Situation) undoneMessage() string {
 	case s.RollsBack:
 		state = "is given up"
 	}
-	switch {
-	case hash != s.Undone: // the record has forgotten the cause
-	case len(s.UndoneOn) > 0:
-		failed, why = " failed on "+someNames(s.UndoneOn, mostNeedHelp)+", and", s.causeMessage()
-	case s.Rejected != "":
-		why = "A user has aborted it."
+	if hash == s.Undone { // otherwise the record has forgotten the cause
+		why = s.causeMessage()
+	}
+	if s.hasFailed() {
+		failed = " failed on " + someNames(s.UndoneOn, mostNeedHelp) + ", and"
 	}
 	if s.Restarted {
 		why = plain.Words(why, "The template differs from it only by a restart, so it is the same release, and needs a retry.")
@@ -58,8 +57,10 @@ func (s *Situation) undoneMessage() string {
 	return plain.Words(fmt.Sprintf("Revision %.63s%s %s.", hash, failed, state), why)
 }
 
-// hasFailed reports whether the rejected release is known to have failed on a node.
-func (s *Situation) hasFailed() bool { return s.Rejected == s.Undone && len(s.UndoneOn) > 0 }
+// hasFailed reports whether the release that was given up is known to have failed on a node.
+func (s *Situation) hasFailed() bool {
+	return cmp.Or(s.Rejected, s.Undone) == s.Undone && len(s.UndoneOn) > 0
+}
 
 // evidenceMessage says where to read more about the failure of the rejected release. The quotes show where the command ends.
 func (s *Situation) evidenceMessage() string {

@@ -39,12 +39,8 @@ func (s *Situation) nodesMessage() string {
 		return text.String()
 	}
 	slices.Sort(others)
-	text.WriteString("These nodes are down, or their pod is missing, fails or has crashed recently: " + someNames(others, mostNeedHelp) + ". ")
-	if s.WayBack {
-		text.WriteString("Repair them. ")
-	} else {
-		text.WriteString("If the template is not the cause, repair them. ")
-	}
+	text.WriteString("These nodes are down, or their pod is missing, fails or has crashed recently: " + someNames(others, mostNeedHelp) +
+		". If the template is not the cause, repair them. ")
 	if !s.KeepsStable { // a deleted pod can return with the stable template
 		text.WriteString("Delete a pod to retry only if its node is ready. ")
 	}
