@@ -41,7 +41,7 @@ func TestRejectionNamesItsCause(t *testing.T) {
 			l.run(6 * time.Minute)
 			tt.give(l)
 			l.run(8 * time.Minute)
-			l.requirePhase(rejected, "For details, run", "Only if the release was not to blame")
+			l.requirePhase(rejected, "For details, run", "If the release was not to blame")
 			for _, message := range l.stalled {
 				_, message, _ = strings.Cut(message, ": ")
 				require.Regexp(t, `^Revision \w+ failed on n00, and is rejected( until a retry)?\. The cause was `, message)

@@ -55,7 +55,7 @@ func (a *attempt) firstRecord() rollout.Record {
 	}
 	beginUndo(&r, a.hashes...) // the stored record can be on an equal revision
 	if a.restarted && !a.ds.restoresStable && !slices.Contains(r.Rejected, a.revision.Hash) {
-		// The history limit deletes the older revisions of the release first. Only the newest restart is listed, to leave room for other releases.
+		// List the restart too, because the history limit can delete the rejected revision. Drop earlier restarts, because the list has ten entries.
 		r.Rejected = a.history.withoutRelease(r.Rejected, a.rejected)
 		reject(&r, a.revision.Hash)
 		reject(&r, a.rejected)
@@ -78,7 +78,9 @@ func (a *attempt) newRecord(last *rollout.Record) rollout.Record {
 	beginUndo(&r, a.hashes...)
 	if slices.Contains(a.hashes, r.Stable) || a.rejected != "" {
 		r.Undone, r.UndoneOn = a.undoneRelease()
-		r.Cause = last.Cause
+		if last.Undone == "" || last.Undone == r.Undone {
+			r.Cause = last.Cause
+		}
 	}
 	r.Opened = a.findStart(&r)
 	if a.canRecord() { // otherwise each plan would begin the attempt again, and excuse the nodes that are down
@@ -142,12 +144,8 @@ func reject(r *rollout.Record, hash string) {
 		r.Previous = ""
 	}
 	const maxRejected = 10
-	all := append(withoutHash(r.Rejected, hash), hash)
+	all := append(slices.DeleteFunc(slices.Clone(r.Rejected), func(h string) bool { return h == hash }), hash)
 	r.Rejected = all[max(0, len(all)-maxRejected):]
-}
-
-func withoutHash(hashes []string, hash string) []string {
-	return slices.DeleteFunc(slices.Clone(hashes), func(h string) bool { return h == hash })
 }
 
 // withoutRelease returns the hashes that belong to other releases.

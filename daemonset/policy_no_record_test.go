@@ -14,8 +14,8 @@ import (
 // A revision that becomes stable takes the pods of the nodes that it excludes. Without a record, these pods must not make
 // the old revision stable again while they terminate, because keepStable would then bring them back.
 func TestExcludedPodsDoNotReturnWithoutRecord(t *testing.T) {
-	l := newTimeline(t, 7, 1, "keepStable: true, partition: 2, skipDownNodes: true")
-	l.setNode("n05", corev1.ConditionUnknown) // the pods of these nodes satisfy the partition, and do not terminate
+	l := newTimeline(t, 7, 1, "keepStable: true, skipDownNodes: true")
+	l.setNode("n05", corev1.ConditionUnknown) // the pods of these nodes do not terminate
 	l.setNode("n06", corev1.ConditionUnknown)
 	l.run(time.Minute)
 	objects := l.planner.Snapshot().Objects

@@ -212,8 +212,12 @@ func TestRecordKeepsTheLastTenRejections(t *testing.T) {
 func TestOnlyRollbackWithKeepSpecRejects(t *testing.T) {
 	for name, tt := range map[string]struct {
 		fields string
+		retry  string
 		owner  schema.GroupVersionKind
-	}{"DaemonSet": {fields: production}, "custom owner": {production, schema.GroupVersionKind{Group: "example.com", Version: "v1", Kind: "DaemonSet"}}} {
+	}{
+		"DaemonSet":    {fields: production, retry: "kubectl dsplan retry --namespace demo agent "},
+		"custom owner": {production, "daemonplan.dev/order='1 retry ", schema.GroupVersionKind{Group: "example.com", Version: "v1", Kind: "DaemonSet"}},
+	} {
 		t.Run(name, func(t *testing.T) {
 			l := newTimeline(t, 4, 1, tt.fields)
 			objects := l.planner.Snapshot().Objects
@@ -223,7 +227,7 @@ func TestOnlyRollbackWithKeepSpecRejects(t *testing.T) {
 			l.crashImages("v2")
 			l.release("v2")
 			l.run(time.Hour)
-			l.requirePhase(rejected, "failed on n00, and is rejected.", "The pods have the stable", "daemonplan.dev/order='1 retry ")
+			l.requirePhase(rejected, "failed on n00, and is rejected.", "The pods have the stable", tt.retry+l.plan.Rollout.Rejected)
 			require.False(t, l.rollback)
 			require.Len(t, l.nodesWith("v1"), 4)
 		})

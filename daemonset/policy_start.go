@@ -106,15 +106,15 @@ func (a *attempt) oldestPod() *pod {
 			oldest = p
 		}
 	}
-	if allUpdated || !a.canRecord() && a.hasEnded() {
+	if allUpdated || !a.canRecord() && a.oldPodsOnlyTerminate() {
 		return nil
 	}
 	return oldest
 }
 
-// hasEnded reports whether the old pods terminate, and no node waits for their replacement. Without a record, they must not make
+// oldPodsOnlyTerminate reports whether the old pods terminate, and no node waits for their replacement. Without a record, they must not make
 // their revision stable again, because keepStable would bring them back on the nodes that the new template excludes.
-func (a *attempt) hasEnded() bool {
+func (a *attempt) oldPodsOnlyTerminate() bool {
 	waits := func(n *node) bool { return n.onlyTerminates() && n.decision.ShouldContinueRunning() }
 	return a.outdated == 0 && a.hasPod(func(p *pod) bool { return p.updated }) && !slices.ContainsFunc(a.nodes, waits)
 }

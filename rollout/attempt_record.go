@@ -41,14 +41,14 @@ type Record struct {
 	Retried  bool     `json:"retried,omitempty"`  // a retry came while nodes had failed, so the attempt is not rolled back again
 	Undone   string   `json:"undone,omitempty"`   // the release that failed or was rejected, until the next release begins
 	UndoneOn []string `json:"undoneOn,omitempty"` // the names of the first nodes on which it failed
-	Cause    string   `json:"cause,omitempty"`    // of the first of Failures, or of the end of Undone, such as CrashLoopBackOff or Aborted
+	Cause    string   `json:"cause,omitempty"`    // why Undone was given up, or else why the first node failed, such as CrashLoopBackOff
 
 	Stages Digest    `json:"stages"`           // of Rules.Stages
 	Passed int       `json:"passed,omitempty"` // the number of passed stages
 	Opened time.Time `json:"opened,omitzero"`  // when the open stage began
 
-	HadNodes  bool `json:"hadNodes,omitempty"`  // a node has needed the revision, which is on trial
-	NoneWaits bool `json:"noneWaits,omitempty"` // no node has waited for the open stage, so the revision needs no approval
+	HadNodes   bool `json:"hadNodes,omitempty"`   // the attempt has had an eligible node; only while it can go back
+	NoneWaited bool `json:"noneWaited,omitempty"` // no node has waited for the open stage, so the revision needs no approval
 
 	Chosen []Digest `json:"chosen,omitempty"` // the members of stages without a selector, including removed nodes
 	Failed []Digest `json:"failed,omitempty"` // the failed nodes, while they reach Rules.MaxFailed
@@ -142,7 +142,7 @@ func (r *Record) Equal(o *Record) bool { //nolint:cyclop // one list of fields, 
 		r.Stable == o.Stable && r.Previous == o.Previous &&
 		slices.Equal(r.Rejected, o.Rejected) && r.Orders == o.Orders && r.Retried == o.Retried &&
 		r.Undone == o.Undone && slices.Equal(r.UndoneOn, o.UndoneOn) && r.Cause == o.Cause &&
-		r.Stages == o.Stages && r.Passed == o.Passed && r.Opened.Equal(o.Opened) && r.HadNodes == o.HadNodes && r.NoneWaits == o.NoneWaits &&
+		r.Stages == o.Stages && r.Passed == o.Passed && r.Opened.Equal(o.Opened) && r.HadNodes == o.HadNodes && r.NoneWaited == o.NoneWaited &&
 		sameSet(r.Chosen, o.Chosen) && sameSet(r.Failed, o.Failed) && sameSet(r.Early, o.Early) && sameSet(r.PodRemoved, o.PodRemoved) &&
 		sameMap(r.Pools, o.Pools, sameSet) && sameSet(r.Baked, o.Baked) && sameMap(r.Failures, o.Failures, sameReason) &&
 		sameSet(r.Sick, o.Sick) && sameSet(r.Suspects, o.Suspects) && sameSet(r.Tolerated, o.Tolerated) &&

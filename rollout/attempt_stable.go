@@ -28,10 +28,12 @@ func (t *Totals) trialPhase(a *Attempt) Phase {
 	case !a.canGoBack() || !r.HadNodes:
 	case t.pace.Partition > 0 && (t.pace.Reason == Paused || t.pace.Reason == PartitionReached):
 		return Phase(t.pace.Reason)
-	case stage == nil, r.NoneWaits && r.Passed > 0:
+	case t.pace.Partition == AllNodes && t.pace.Until.IsZero(): // the policy can be invalid or unknown, and so can its stages
+		return Updating
+	case stage == nil, r.NoneWaited && r.Passed > 0:
 	case t.nodes.details[isCounted] == 0:
 		return stage.phase()
-	case !r.NoneWaits || t.stagePhase(a) != AwaitingApproval:
+	case !r.NoneWaited || t.stagePhase(a) != AwaitingApproval:
 		return t.stagePhase(a)
 	}
 	return ""

@@ -208,6 +208,7 @@ func TestLateCommandsSpareTheNextRelease(t *testing.T) {
 		w.edit(plantest.Image("v3"))
 		require.ErrorContains(w, w.do(abort), "nothing was changed")
 		require.ErrorContains(w, w.do(resume), "nothing was changed")
+		require.ErrorContains(w, w.do(retry), "nothing was changed")
 		w.requireReport("Paused")
 		require.NoError(w, w.do(control.Abort))
 		require.ErrorContains(w, w.do(retry), "nothing was changed")
@@ -225,5 +226,23 @@ func TestRejectionSpeaksOnlyOfPodsThatExist(t *testing.T) {
 		phase, message := w.report()
 		require.Equal(w, "Rejected", phase)
 		require.NotContains(w, message, "updated pods")
+	})
+}
+
+func TestCauseBelongsToItsRelease(t *testing.T) {
+	underEachProgram(t, 3, rejecting, func(w *world) {
+		w.neverReady("v2")
+		w.edit(plantest.Image("v2"))
+		w.run(3 * time.Minute)
+		w.requireReport("Rejected", "not ready")
+		failed := must(steer.Preview(w.snapshot(), steer.ProgramOptions())).Rollout.Rejected
+		w.edit(plantest.Image("v3"))
+		require.NoError(w, w.do(control.Abort))
+		w.neverReady("none")
+		for _, image := range []string{"v2", "v1"} {
+			w.edit(plantest.Image(image))
+			_, message := w.report()
+			require.NotRegexp(w, failed+".*aborted", message)
+		}
 	})
 }

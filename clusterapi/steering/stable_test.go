@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/daemonplan/daemonplan/clusterapi/fake"
+	"github.com/daemonplan/daemonplan/clusterapi/steering"
 	"github.com/daemonplan/daemonplan/daemonset/control"
 	"github.com/daemonplan/daemonplan/daemonset/plantest"
 	"github.com/daemonplan/daemonplan/rollout/policy"
@@ -139,4 +140,34 @@ func TestOnlyNodeNeedsItsBakeButNoApproval(t *testing.T) {
 			})
 		})
 	}
+}
+
+// TestAbortWithoutKnownStages covers the plugin, which plans without the stages of an invalid policy or of an operator.
+func TestAbortWithoutKnownStages(t *testing.T) {
+	replace := departures()["new nodes come first"]
+	underEachProgram(t, 3, manual, func(w *world) {
+		w.edit(plantest.Image("v2"))
+		replace(w)
+		w.edit(annotate(policy.Annotation, "{canari: 1, keepSpec: true}"))
+		require.NoError(w, w.do(control.Abort))
+		w.edit(annotate(policy.Annotation, "{"+manual+"}"))
+		w.requireReport("Rejected")
+	})
+	w := newWorld(t, 3)
+	w.addOperator(steering.Options{}, policy.Canary(1), policy.Approval())
+	w.run(time.Minute)
+	w.edit(plantest.Image("v2"))
+	replace(w)
+	w.requireReport("AwaitingApproval")
+	w.requireAbort()
+}
+
+func TestClosedWindowDoesNotKeepANewNodeFromBaking(t *testing.T) {
+	underEachProgram(t, 3, manual+`, window: {start: "03:00", end: "04:00"}`, func(w *world) {
+		w.removeNodes("n")
+		w.edit(plantest.Image("v2"))
+		w.addNodes("new", 2)
+		w.run(5 * time.Minute)
+		w.requireReport("AwaitingApproval")
+	})
 }

@@ -18,7 +18,8 @@ import (
 // Retry ends the rejection of the template of the DaemonSet. If that template is not rejected, it ends the last rejection.
 func Retry(s daemonset.Snapshot) (Change, error) { return RetryRevision(s, "") }
 
-// RetryRevision is [Retry] for a command that can run late. Unless expected is empty, it must be the hash whose rejection Retry ends.
+// RetryRevision is [Retry] for a command that can run late. Unless expected is empty, it must be the hash whose rejection Retry ends,
+// and no other release must have begun since.
 func RetryRevision(s daemonset.Snapshot, expected string) (Change, error) {
 	plan, err := planOf(s)
 	if err != nil {
@@ -32,8 +33,12 @@ func RetryRevision(s daemonset.Snapshot, expected string) (Change, error) {
 		return Change{}, errors.New("there is nothing to retry, because no revision is rejected")
 	}
 	hash := cmp.Or(r.Rejected, r.LastRejected)
-	if cmp.Or(expected, hash) != hash {
+	switch {
+	case expected == "":
+	case expected != hash:
 		return Change{}, fmt.Errorf("the rejected revision is %s, not %.80q; nothing was changed", hash, expected)
+	case !r.IsRejected() && r.Undone != hash:
+		return Change{}, fmt.Errorf("another release has followed revision %s; nothing was changed", hash)
 	}
 	c := newChange(s.Objects.DaemonSet, "Revision "+hash+" is no longer rejected.")
 	if !r.IsRejected() {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/condition"
+	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
 	"github.com/daemonplan/daemonplan/rollout"
 	"github.com/daemonplan/daemonplan/rollout/policy"
@@ -79,8 +80,10 @@ func planOf(s daemonset.Snapshot) (daemonset.Plan, error) {
 func planFor(s daemonset.Snapshot, expected string) (daemonset.Plan, error) {
 	plan, err := planOf(s)
 	hashes := append([]string{plan.Revision.Hash}, plan.EqualHashes...)
-	if plan.Rollout.IsRejected() { // the plan can be for the stable revision
-		hashes = []string{plan.Rollout.Rejected}
+	if r := plan.Rollout; inspect.Restores(r) { // the plan is for the stable revision
+		hashes = []string{r.Rejected}
+	} else if r.IsRejected() {
+		hashes = append(hashes, r.Rejected)
 	}
 	if err == nil && expected != "" && !slices.Contains(hashes, expected) {
 		err = fmt.Errorf("the DaemonSet has revision %s, not %.80q; nothing was changed", hashes[0], expected)

@@ -59,7 +59,9 @@ func forThisRevision(plan *daemonset.Plan, ds *appsv1.DaemonSet, kubectlFlags st
 		return daemonset.NextStep{}
 	}
 	if verb := map[daemonset.Action]string{daemonset.ActionUndo: "abort", daemonset.ActionResume: "resume"}[next.Action]; verb != "" {
-		next.Command = advice.PluginCommand(verb, &ds.ObjectMeta, plan.Revision.Hash)
+		if command := advice.PluginCommand(verb, &ds.ObjectMeta, plan.Revision.Hash); !strings.HasPrefix(next.Command, strings.TrimSuffix(command, plan.Revision.Hash)) {
+			next.Command = command
+		}
 	}
 	next.Command = plain.Words(next.Command, kubectlFlags)
 	return next

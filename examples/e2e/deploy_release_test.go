@@ -49,7 +49,7 @@ func fluxBadRelease(s policyFixture) {
 	assert.EqualValues(s.t, 2, s.get().Generation, "only Flux has written the template")
 
 	_, retry, _ := strings.Cut(s.waitForPhase(steer.Rejected), "run: ")
-	require.Contains(s.t, retry, "kubectl annotate")
+	require.Contains(s.t, retry, "kubectl dsplan retry")
 	s.mustShell(retry)
 	if s.steers() { // the same attempt continues, and its pod still fails
 		s.settlesIn(steer.TooManyFailed)

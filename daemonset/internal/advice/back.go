@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	appsv1 "k8s.io/api/apps/v1"
-
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 	"github.com/daemonplan/daemonplan/internal/deploytool"
 	"github.com/daemonplan/daemonplan/rollout"
@@ -17,7 +15,7 @@ import (
 type Back struct {
 	Rejected   string   // see daemonset.Rollout.Rejected
 	Restarted  bool     // whether the template differs from that revision by a restart
-	HasPods    bool     // whether pods of the rejected release exist
+	HasPods    bool     // whether pods of the rejected or the current revision exist
 	Undone     string   // the hash of the release that the attempt undoes
 	UndoneOn   []string // the nodes on which that release failed
 	Cause      string   // see rollout.Record.Cause
@@ -64,14 +62,10 @@ func (s *Situation) hasFailed() bool {
 
 // evidenceMessage says where to read more about the failure of the rejected release. The quotes show where the command ends.
 func (s *Situation) evidenceMessage() string {
-	command := "kubectl get events --field-selector type=Warning"
-	switch {
-	case !s.hasFailed():
+	if !s.hasFailed() {
 		return ""
-	case s.HasPods && !s.WayBack:
-		command = "kubectl describe pods --selector " + appsv1.ControllerRevisionHashLabelKey + "=" + hashOrPlaceholder(s.Rejected)
 	}
-	return `For details, run "` + plain.Words(command, "--namespace", plain.ShellArg(s.Owner.Namespace), s.Flags) + `".`
+	return `For details, run "` + plain.Words("kubectl get events --field-selector type=Warning --namespace", plain.ShellArg(s.Owner.Namespace), s.Flags) + `".`
 }
 
 // stoppedMessage is for a rejected template whose pods do not return to the stable revision.
@@ -104,9 +98,12 @@ func (s *Situation) returnMessage(text string, next Step) (string, Step) {
 }
 
 func (s *Situation) retry() Step {
-	command := s.annotate(rollout.OrderAnnotation, fmt.Sprintf("'%d retry %s'", s.NextOrder, hashOrPlaceholder(s.Rejected)))
+	command := PluginCommand(retry, s.Owner, s.Rejected)
+	if s.CustomResource { // the plugin knows only DaemonSets
+		command = s.annotate(rollout.OrderAnnotation, fmt.Sprintf("'%d retry %s'", s.NextOrder, hashOrPlaceholder(s.Rejected)))
+	}
 	if s.hasFailed() {
-		return Step{retry, "Only if the release was not to blame, run:", command}
+		return Step{retry, "If the release was not to blame, run:", command}
 	}
 	return Step{retry, "To try this one again, run:", command}
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
-// These values of rollout.Record.Cause stand for several reports of a kubelet, or for none.
+// These causes are values of rollout.Record.Cause.
 const Crash, FullDisk, NotReady, Aborted = "CrashLoopBackOff", "DiskPressure", "NotReady", "Aborted"
 
 // causeMessage says why the release was stopped; empty if that is unknown.

@@ -33,7 +33,7 @@ func (s *Situation) pullMessage() (string, Step) {
 	switch {
 	case s.Pull.State == rollout.PullRejected:
 		return "Make room for one more pod there, or end the pressure on the node. " + pulls.Remedy, Step{}
-	case s.Pull.State != rollout.PullFailing || s.WayBack: // an undo would select the revision that is being undone
+	case s.Pull.State != rollout.PullFailing || s.WayBack: // an abort refuses on the way back
 		return "Correct the cause. " + pulls.Remedy, Step{}
 	}
 	return "Correct the image, the pull secrets, the registry or the disk of the node.", s.undo("To go back,")

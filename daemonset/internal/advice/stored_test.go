@@ -41,7 +41,7 @@ func TestMessageEndsWithStep(t *testing.T) {
 			s.Rejected = "bad"
 			text, next = s.Message()
 			assert.EqualValues(t, daemonset.ActionRetry, next.Action, text)
-			assert.True(t, strings.HasSuffix(text, "retry bad'"), text)
+			assert.True(t, strings.HasSuffix(text, " bad") && strings.HasPrefix(next.Command, "kubectl dsplan retry "), text)
 			assert.Equal(t, "revision bad is rejected", advice.StoredGivenUp(text))
 		}
 	}

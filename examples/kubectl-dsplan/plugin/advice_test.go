@@ -47,7 +47,7 @@ func TestEachAdvisedCommandIsForThisCluster(t *testing.T) {
 		"crash":             {updated, []change{use("{maxFailed: {pods: 1, deadline: 5m}}"), crashes, cordoned}, "kubectl logs"},
 		"rollback":          {updated, []change{use("{maxFailed: {pods: 1, deadline: 5m, rollback: true}}"), crashes}, "dsplan abort"},
 		"rejection":         {rejected, []change{use(rejects)}, "dsplan retry"},
-		"steered rejection": {rejected, []change{use(rejects), steered, crashes}, "1 retry"},
+		"steered rejection": {rejected, []change{use(rejects), steered, crashes}, "dsplan retry"},
 		"unreadable record": {updated, []change{unreadable}, "controllerrevision/"},
 		"two programs":      {updated, []change{steered, twoPrograms}, "x=NAME"},
 		"own policy":        {updated, []change{stored("Updating", "It fails. To go back, run: kubectl rollout undo --namespace demo daemonset/agent")}, "dsplan abort"},

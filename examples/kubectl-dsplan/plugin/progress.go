@@ -33,13 +33,11 @@ func (s *statusReader) reportOn(snapshot daemonset.Snapshot) (status.Report, err
 	return status.FromSnapshot(snapshot, o)
 }
 
-// ownStep returns the next step, with a command of the plugin instead of an annotation.
+// ownStep returns the next step. An approval gets the command of the plugin instead of the annotation.
 func (s *statusReader) ownStep(r *daemonset.Rollout, ds *appsv1.DaemonSet) daemonset.NextStep {
 	next := r.Next
-	revision := map[daemonset.Action]string{daemonset.ActionApprove: r.Approval, daemonset.ActionRetry: r.Rejected}[next.Action]
-	if revision != "" && next.Command != "" {
-		next.Command = strings.TrimSpace(fmt.Sprintf("kubectl dsplan %s -n %s %s %s %s",
-			next.Action, shellWord(ds.Namespace), shellWord(ds.Name), shellWord(revision), s.clusterFlags()))
+	if next.Action == daemonset.ActionApprove {
+		next.Command = strings.TrimSpace(fmt.Sprintf("kubectl dsplan approve -n %s %s %s %s", shellWord(ds.Namespace), shellWord(ds.Name), shellWord(r.Approval), s.clusterFlags()))
 	}
 	return next
 }

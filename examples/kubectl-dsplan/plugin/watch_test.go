@@ -99,7 +99,7 @@ func TestStatusOfReleaseThatIsGivenUp(t *testing.T) {
 		exit          int
 	}{
 		{"all pods have returned", "status agent", []moment{returned}, `\[-{20}\] 2 of 2 on the stable revision, 0 updated,\s+2 available`, 4},
-		{"the retry is for this cluster", "status agent", []moment{returned}, `run:\n +kubectl dsplan retry -n demo agent \w+ --kubeconfig=\S+\n$`, 4},
+		{"the retry is for this cluster", "status agent", []moment{returned}, `run:\n +kubectl dsplan retry --namespace demo agent \w+ --kubeconfig=\S+\n$`, 4},
 		{"the abort is for this cluster", "status agent", []moment{{template: "v2", pods: "v1 v1"}}, `run:\n +kubectl dsplan abort --namespace demo agent \w+ --kubeconfig=\S+\n$`, 3},
 		{"the list shows a rejection", "status", []moment{returned}, `agent +Stalled +0/2 +2/2 +Rejected`, 4},
 		{"the list names the release", "status", []moment{goneBack}, `agent +Complete +2/2 +2/2 +revision \w+ was undone`, 0},
