@@ -14,7 +14,7 @@ import (
 // A revision that becomes stable takes the pods of the nodes that it excludes. Without a record, these pods must not make
 // the old revision stable again while they terminate, because keepStable would then bring them back.
 func TestExcludedPodsDoNotReturnWithoutRecord(t *testing.T) {
-	l := newTimeline(t, 7, 1, "keepStable: true, skipDownNodes: true")
+	l := newTimeline(t, 7, 1, `keepStable: true, skipDownNodes: true, window: {start: "12:00", end: "12:07"}`) // it closes after the last start
 	l.setNode("n05", corev1.ConditionUnknown) // the pods of these nodes do not terminate
 	l.setNode("n06", corev1.ConditionUnknown)
 	l.run(time.Minute)
@@ -33,7 +33,7 @@ func TestExcludedPodsDoNotReturnWithoutRecord(t *testing.T) {
 		l.run(10 * time.Second)
 	}
 	require.Len(t, l.plan.Deletes, 2)
-	for range 20 {
+	for range 60 {
 		l.run(10 * time.Second)
 		require.Empty(t, l.plan.Creates)
 	}
