@@ -15,7 +15,7 @@ import (
 // the old revision stable again while they terminate, because keepStable would then bring them back.
 func TestExcludedPodsDoNotReturnWithoutRecord(t *testing.T) {
 	l := newTimeline(t, 7, 1, `keepStable: true, skipDownNodes: true, window: {start: "12:00", end: "12:07"}`) // it closes after the last start
-	l.setNode("n05", corev1.ConditionUnknown) // the pods of these nodes do not terminate
+	l.setNode("n05", corev1.ConditionUnknown)                                                                  // the pods of these nodes do not terminate
 	l.setNode("n06", corev1.ConditionUnknown)
 	l.run(time.Minute)
 	objects := l.planner.Snapshot().Objects

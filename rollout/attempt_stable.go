@@ -23,7 +23,7 @@ func (a *advance) hasDoneHarm() bool {
 
 // trialPhase returns what the revision needs besides working pods; empty if it needs nothing. New nodes get the new template at once,
 // so the pods alone would let a revision pass a stage, a pause or a partition when the old nodes leave.
-func (t *Totals) trialPhase(a *Attempt) Phase {
+func (t *Totals) trialPhase(a *Attempt) Phase { //nolint:cyclop // one list of rules
 	switch r, stage := &a.Record, a.openStage(); {
 	case !a.canGoBack() || !r.HadNodes:
 	case t.pace.Partition > 0 && (t.pace.Reason == Paused || t.pace.Reason == PartitionReached):

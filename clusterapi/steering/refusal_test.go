@@ -18,6 +18,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/control"
 	"github.com/daemonplan/daemonplan/daemonset/plantest"
+	"github.com/daemonplan/daemonplan/daemonset/status"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
 	"github.com/daemonplan/daemonplan/internal/ptr"
 	"github.com/daemonplan/daemonplan/rollout/policy"
@@ -61,6 +62,8 @@ func (w *world) requireReport(want string, texts ...string) {
 	w.Helper()
 	phase, message := w.report()
 	require.Equal(w, want, phase, message)
+	report := must(status.FromSnapshot(w.snapshot(), status.Options{Plan: steer.ProgramOptions()}))
+	require.Equal(w, want == "Complete", report.Phase == status.Complete, "a pipeline that waits with the plugin must agree: %s", report.Headline)
 	for _, text := range texts {
 		require.Contains(w, message, text)
 	}
@@ -98,9 +101,9 @@ func (w *world) restart() {
 	})
 }
 
-func (w *world) addNodes(prefix string, nodes int) {
+func (w *world) addNodes(nodes int) {
 	for i := range nodes {
-		must(fake.Create(w.cluster, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprint(prefix, i)}}))
+		must(fake.Create(w.cluster, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprint("new", i)}}))
 	}
 	w.run(time.Minute)
 }

@@ -26,14 +26,14 @@ func (w *world) requireAbort() {
 // departures are the ways in which the nodes n0, n1 and n2 lose their outdated pods without the update.
 func departures() map[string]func(w *world) {
 	return map[string]func(w *world){
-		"new nodes come first": func(w *world) { w.addNodes("new", 3); w.removeNodes("n1"); w.removeNodes("n2"); w.removeNodes("n0") },
+		"new nodes come first": func(w *world) { w.addNodes(3); w.removeNodes("n1"); w.removeNodes("n2"); w.removeNodes("n0") },
 		"old nodes leave first": func(w *world) {
 			w.removeNodes("n")
 			phase, _ := w.report()
 			require.NotEqual(w, "Complete", phase)
-			w.addNodes("new", 3)
+			w.addNodes(3)
 		},
-		"one node replaces all": func(w *world) { w.removeNodes("n"); w.addNodes("new", 1) },
+		"one node replaces all": func(w *world) { w.removeNodes("n"); w.addNodes(1) },
 		"only the canary stays": func(w *world) { w.removeNodes("n1"); w.removeNodes("n2") },
 		"pods are evicted": func(w *world) {
 			for _, pod := range fake.List[*corev1.Pod](w.cluster, "") {
@@ -45,7 +45,7 @@ func departures() map[string]func(w *world) {
 
 func TestDepartureOfOldNodesIsNoApproval(t *testing.T) {
 	all := departures()
-	all["each canary leaves next"] = func(w *world) { w.addNodes("new", 3); w.removeNodes("n0"); w.removeNodes("n1"); w.removeNodes("n2") }
+	all["each canary leaves next"] = func(w *world) { w.addNodes(3); w.removeNodes("n0"); w.removeNodes("n1"); w.removeNodes("n2") }
 	for name, depart := range all {
 		for ending, end := range map[string]func(*world){
 			"abort":   (*world).requireAbort,
@@ -97,7 +97,7 @@ func TestReleaseWithoutNodesNeedsItsStageLater(t *testing.T) {
 	for _, nodes := range []int{1, 3} {
 		underEachProgram(t, 3, manual, func(w *world) {
 			deploy(w)
-			w.addNodes("new", nodes)
+			w.addNodes(nodes)
 			w.requireReport("CanaryIncomplete", "baking")
 			w.run(10 * time.Minute)
 			w.requireReport("AwaitingApproval")
@@ -108,7 +108,7 @@ func TestReleaseWithoutNodesNeedsItsStageLater(t *testing.T) {
 		underEachProgram(t, 3, rejecting, func(w *world) {
 			deploy(w)
 			w.neverReady("v2")
-			w.addNodes("new", nodes)
+			w.addNodes(nodes)
 			w.run(3 * time.Minute)
 			w.requireReport("Rejected", "failed on new0")
 		})
@@ -123,8 +123,8 @@ func TestOnlyNodeNeedsItsBakeButNoApproval(t *testing.T) {
 	for name, change := range map[string]func(*world){
 		"unchanged": func(*world) {},
 		"paused":    func(w *world) { w.edit(annotate(policy.PausedAnnotation, "false")) },
-		"replaced":  func(w *world) { w.removeNodes("n"); w.addNodes("new", 1) },
-		"joined":    func(w *world) { w.addNodes("new", 2) },
+		"replaced":  func(w *world) { w.removeNodes("n"); w.addNodes(1) },
+		"joined":    func(w *world) { w.addNodes(2) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			underEachProgram(t, 1, "canary: {nodes: 1}, bakeTime: 5m, approval: manual", func(w *world) {
@@ -133,7 +133,7 @@ func TestOnlyNodeNeedsItsBakeButNoApproval(t *testing.T) {
 				change(w)
 				phase, message := w.report()
 				require.NotEqual(w, "Complete", phase)
-				require.Contains(w, message, "baking")
+				w.requireReport(phase, "baking")
 				require.NotContains(w, message, "other nodes wait")
 				w.run(6 * time.Minute)
 				w.requireReport("Complete")
@@ -166,7 +166,7 @@ func TestClosedWindowDoesNotKeepANewNodeFromBaking(t *testing.T) {
 	underEachProgram(t, 3, manual+`, window: {start: "03:00", end: "04:00"}`, func(w *world) {
 		w.removeNodes("n")
 		w.edit(plantest.Image("v2"))
-		w.addNodes("new", 2)
+		w.addNodes(2)
 		w.run(5 * time.Minute)
 		w.requireReport("AwaitingApproval")
 	})

@@ -121,19 +121,19 @@ func (c *Change) warnIfStopped(s daemonset.Snapshot) {
 	}
 }
 
-func (c *Change) warnAboutPhase(r *daemonset.Rollout) {
+func (c *Change) warnAboutPhase(r *daemonset.Rollout) { //nolint:cyclop // one list of cases
+	r.SetNext(daemonset.NextStep{})
 	switch phase := steer.Phase(r.Phase); {
 	case phase == steer.UnreadableRecord:
 		c.warn("No node starts to update, because the rollout record is unreadable. The status says what to do.")
+	case phase == steer.Rejected && r.Reason == rollout.OutsideWindow:
+		c.warn("The pods return when the time window of the rollout policy opens.")
 	case phase == steer.InvalidPolicy, phase == steer.OutsideWindow:
 		c.warn(r.Message)
-	case c.order.verb == "reject" && r.Reason != rollout.OutsideWindow: // the message of the abort says the rest
-	case r.Reason == rollout.OutsideWindow && r.IsRejected():
-		c.warn("The pods return when the time window of the rollout policy opens.")
+	case c.order.verb == "reject": // the message of the abort says the rest
 	case phase == steer.Rejected:
 		c.warn("Revision " + r.Rejected + " is rejected. Deploy another template, or retry this one.")
 	case c.order.verb == "retry" && r.Stalled:
-		r.SetNext(daemonset.NextStep{})
 		c.warn(r.Message)
 	case phase == steer.Paused && steer.HasOwnPolicy(c.basis) && c.basis.Annotations[policy.PausedAnnotation] == "":
 		c.warn("The update stays paused by the rollout policy of " + condition.Reporter(c.basis) + ".")

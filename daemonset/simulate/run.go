@@ -201,10 +201,17 @@ func (s *simulation) sync() (again bool, err error) {
 	if plan.Rollback != nil {
 		s.result.Rollback = plan.Rollback.Event.Note
 	}
-	if changed || plan.Rollback != nil {
+	if s.endsLastBake(plan.Rollout) || changed || plan.Rollback != nil {
 		s.result.Duration = s.now
 	}
 	return changed && s.canContinue(plan), err
+}
+
+// endsLastBake reports whether the update ends with the bake of a stage that has all nodes. It must see every plan.
+func (s *simulation) endsLastBake(r *daemonset.Rollout) bool {
+	baked := s.baking
+	s.baking = inspect.IsBaking(r)
+	return baked && !inspect.IsUnfinished(r)
 }
 
 func (s *simulation) followRevision(plan daemonset.Plan) {

@@ -8,7 +8,12 @@ import (
 )
 
 // These causes are values of rollout.Record.Cause.
-const Crash, FullDisk, NotReady, Aborted = "CrashLoopBackOff", "DiskPressure", "NotReady", "Aborted"
+const (
+	Crash    = "CrashLoopBackOff"
+	FullDisk = "DiskPressure"
+	NotReady = "NotReady"
+	Aborted  = "Aborted"
+)
 
 // causeMessage says why the release was stopped; empty if that is unknown.
 func (s *Situation) causeMessage() string {

@@ -25,7 +25,7 @@ func StoredStep(phase rollout.Phase, message string) Step {
 	switch text, command, verb := found[1], found[2], found[3]; {
 	case verb == "annotate" && phase == rollout.AwaitingApproval:
 		return Step{approve, text, command}
-	case (verb == "annotate" || verb == "dsplan resume") && phase == rollout.Phase(rollout.Paused):
+	case verb == "annotate" && phase == rollout.Phase(rollout.Paused), verb == "dsplan resume":
 		return Step{resume, text, command}
 	case verb == "label" && phase == rollout.AwaitingAnalysis:
 		return Step{verdict, text, command}

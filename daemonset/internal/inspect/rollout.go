@@ -19,6 +19,12 @@ func HasFailed(r *daemonset.Rollout) bool {
 	return r.IsRejected() || r != nil && r.Stalled && r.Phase != rollout.Phase(daemonset.InvalidPolicy) && r.Phase != rollout.Phase(daemonset.UnreadableRecord)
 }
 
+// IsUnfinished reports whether the update waits for a node, or its revision needs a bake or a person although all pods are updated.
+// The rollout can be nil.
+func IsUnfinished(r *daemonset.Rollout) bool {
+	return r != nil && (r.Incomplete > 0 || r.Phase != rollout.Complete && !r.Stalled && !r.WayBack && r.Stable != "")
+}
+
 // Restores reports whether the template is rejected, and the pods return to the stable revision. The plan then calls
 // the stable revision current, and its pods updated. The rollout can be nil.
 func Restores(r *daemonset.Rollout) bool { return r.IsRejected() && r.WayBack && !r.Steered }
