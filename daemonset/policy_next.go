@@ -15,7 +15,7 @@ import (
 //  4. storeRecord adds what the plan itself does, and writes the result.
 
 // withOrder returns a stored record with the order applied, unless the record has it already. The hash is that of its revision.
-func (h *history) withOrder(r rollout.Record, hash string, o order) rollout.Record {
+func (a *attempt) withOrder(r rollout.Record, hash string, o order) rollout.Record {
 	beginUndo(&r, hash) // older programs took this step only at the end of the undo
 	if o == (order{}) || o.number <= r.Orders {
 		return r
@@ -30,11 +30,11 @@ func (h *history) withOrder(r rollout.Record, hash string, o order) rollout.Reco
 		reject(&r, o.hash)
 		return r
 	}
-	if slices.Contains(r.Rejected, hash) && h.sameRelease(hash, o.hash) { // the attempt continues, and no pod can clear a failed node that was removed
+	if slices.Contains(r.Rejected, hash) && a.sameRelease(hash, o.hash) { // the attempt continues, and no pod can clear a failed node that was removed
 		r.Retried = r.Retried || len(r.Failed) > 0
 		r.Failed, r.Failures, r.Undone, r.UndoneOn, r.Cause = nil, nil, "", nil, ""
 	}
-	r.Rejected = h.withoutRelease(r.Rejected, o.hash)
+	r.Rejected = a.withoutRelease(r.Rejected, o.hash)
 	return r
 }
 
@@ -56,7 +56,7 @@ func (a *attempt) firstRecord() rollout.Record {
 	beginUndo(&r, a.hashes...) // the stored record can be on an equal revision
 	if a.restarted && !a.ds.restoresStable && !slices.Contains(r.Rejected, a.revision.Hash) {
 		// List the restart too, because the history limit can delete the rejected revision. Drop earlier restarts, because the list has ten entries.
-		r.Rejected = a.history.withoutRelease(r.Rejected, a.rejected)
+		r.Rejected = a.withoutRelease(r.Rejected, a.rejected)
 		reject(&r, a.revision.Hash)
 		reject(&r, a.rejected)
 	}
@@ -122,7 +122,9 @@ func (a *attempt) storeRecord(plan *Plan) {
 	} else if a.givesUp {
 		a.planRollback(plan)
 	}
-	r.Cause = a.nextCause(&r)
+	if r.Cause, r.Release = a.nextCause(&r), 0; len(r.Rejected) > 0 {
+		r.Release = a.releaseOf(lastRejected(&r))
+	}
 	a.next = r
 	a.planRecord(plan, &a.next)
 }
@@ -149,8 +151,8 @@ func reject(r *rollout.Record, hash string) {
 }
 
 // withoutRelease returns the hashes that belong to other releases.
-func (h *history) withoutRelease(hashes []string, hash string) []string {
-	return slices.DeleteFunc(slices.Clone(hashes), func(other string) bool { return h.sameRelease(other, hash) })
+func (a *attempt) withoutRelease(hashes []string, hash string) []string {
+	return slices.DeleteFunc(slices.Clone(hashes), func(other string) bool { return a.sameRelease(other, hash) })
 }
 
 // startingCreates returns the nodes on which a create starts the update.

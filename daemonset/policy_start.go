@@ -123,7 +123,7 @@ func (a *attempt) oldPodsOnlyTerminate() bool {
 // rejected counts.
 func (a *attempt) undoneRelease() (hash string, nodes []string) {
 	last, hash := &a.records.newest, a.records.hash
-	if !a.history.sameRelease(hash, last.Undone) && !slices.Contains(a.hashes, hash) && (len(last.Failed) > 0 || slices.Contains(last.Rejected, hash)) {
+	if !a.sameRelease(hash, last.Undone) && !slices.Contains(a.hashes, hash) && (len(last.Failed) > 0 || slices.Contains(last.Rejected, hash)) {
 		return hash, failedNodes(last)
 	}
 	return last.Undone, last.UndoneOn

@@ -37,6 +37,7 @@ type Record struct {
 	Previous string `json:"previous,omitempty"` // the stable revision before it
 
 	Rejected []string `json:"rejected,omitempty"` // the last ten rejected revisions, oldest first; each attempt keeps them
+	Release  Digest   `json:"release,omitempty"`  // of the last rejected template without its restart annotation, because its revision can be deleted
 	Orders   int64    `json:"orders,omitempty"`   // the number of the last order; see OrderAnnotation
 	Retried  bool     `json:"retried,omitempty"`  // a retry came while nodes had failed, so the attempt is not rolled back again
 	Undone   string   `json:"undone,omitempty"`   // the release that failed or was rejected, until the next release begins
@@ -140,7 +141,7 @@ func (r *Record) Equal(o *Record) bool { //nolint:cyclop // one list of fields, 
 	sameReason := func(a, b Reason) bool { return a == b }
 	return r.Version == o.Version && r.Attempt == o.Attempt && r.Started.Equal(o.Started) &&
 		r.Stable == o.Stable && r.Previous == o.Previous &&
-		slices.Equal(r.Rejected, o.Rejected) && r.Orders == o.Orders && r.Retried == o.Retried &&
+		slices.Equal(r.Rejected, o.Rejected) && r.Release == o.Release && r.Orders == o.Orders && r.Retried == o.Retried &&
 		r.Undone == o.Undone && slices.Equal(r.UndoneOn, o.UndoneOn) && r.Cause == o.Cause &&
 		r.Stages == o.Stages && r.Passed == o.Passed && r.Opened.Equal(o.Opened) && r.HadNodes == o.HadNodes && r.NoneWaited == o.NoneWaited &&
 		sameSet(r.Chosen, o.Chosen) && sameSet(r.Failed, o.Failed) && sameSet(r.Early, o.Early) && sameSet(r.PodRemoved, o.PodRemoved) &&

@@ -249,3 +249,28 @@ func TestCauseBelongsToItsRelease(t *testing.T) {
 		}
 	})
 }
+
+func TestRestartKeepsAnAbortWhoseRevisionIsDeleted(t *testing.T) {
+	underEachProgram(t, 3, rejecting, func(w *world) {
+		w.edit(func(ds *appsv1.DaemonSet) { ds.Spec.RevisionHistoryLimit = ptr.To[int32](1) })
+		w.edit(plantest.Image("v2"))
+		require.NoError(w, w.do(control.Abort))
+		w.edit(plantest.Image("v1"))
+		for range 2 { // the annotation stays in the template
+			w.restart()
+			w.run(5 * time.Minute)
+			w.requireReport("Complete")
+		}
+		for _, revision := range w.snapshot().Objects.Revisions {
+			require.NotContains(w, string(revision.Data.Raw), `"v2"`)
+		}
+		w.edit(plantest.Image("v2"))
+		require.Equal(w, "Rejected v1 v1 v1", w.state())
+		w.restart()
+		require.Equal(w, "Rejected v1 v1 v1", w.state())
+		w.requireIdle()
+		require.NoError(w, w.do(w.advised("retry", control.RetryRevision)))
+		w.run(5 * time.Minute)
+		require.Equal(w, "Complete v2 v2 v2", w.state())
+	})
+}

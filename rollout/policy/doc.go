@@ -86,7 +86,7 @@
 //   - While the template is rejected, no node starts to update to it, and it never becomes stable. If it had just become stable, the
 //     revision before it is stable again. Package control refuses approvals, verdicts and the return to RollingUpdate.
 //   - A template that differs from a rejected one only in the annotation of kubectl rollout restart is rejected too, unless it is one of the
-//     two stable revisions. This needs a ControllerRevision of the release, and the program keeps one while the template is current.
+//     two stable revisions. The record remembers the last rejected release. An earlier one is recognized while it has a ControllerRevision.
 //   - A controller returns the pods to the stable revision, as in an undo. That revision gets the highest number, and
 //     updatedNumberScheduled is 0, so that kubectl rollout status does not succeed. If the stable template no longer starts, the return
 //     stops within the budget. If the stable revision is deleted or unreadable, the update only stops, as it does with steering.

@@ -8,14 +8,9 @@ import (
 // RestartedAt is the template annotation of kubectl rollout restart. Applying a manifest does not remove it.
 const RestartedAt = "kubectl.kubernetes.io/restartedAt"
 
-// SameRelease reports whether the templates of two revisions differ at most in RestartedAt. It is false for invalid data.
-func SameRelease(a, b []byte) bool {
-	a = withoutRestart(a)
-	return a != nil && bytes.Equal(a, withoutRestart(b))
-}
-
-// withoutRestart keeps the fields that the Go types lack. It returns nil for invalid data.
-func withoutRestart(raw []byte) []byte {
+// WithoutRestart returns data that is equal for templates that differ at most in RestartedAt. It keeps the fields that the Go types
+// lack, and returns nil for invalid data. Records contain a digest of the result, so its form must not change.
+func WithoutRestart(raw []byte) []byte {
 	var document struct {
 		Spec struct {
 			Template map[string]any `json:"template"`

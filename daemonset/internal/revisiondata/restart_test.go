@@ -1,6 +1,7 @@
 package revisiondata_test
 
 import (
+	"bytes"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -8,7 +9,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset/internal/revisiondata"
 )
 
-func TestSameRelease(t *testing.T) {
+func TestWithoutRestart(t *testing.T) {
 	const restart = `"kubectl.kubernetes.io/restartedAt":"now"`
 	data := func(metadata, spec string) []byte {
 		return []byte(`{"spec":{"template":{"$patch":"replace","metadata":{"labels":{"a":"b"}` + metadata + `},"spec":{` + spec + `}}}}`)
@@ -27,7 +28,9 @@ func TestSameRelease(t *testing.T) {
 		{"deleted revisions", nil, nil, false},
 		{"no template", []byte("{}"), []byte("{}"), false},
 	} {
-		assert.Equal(t, tt.want, revisiondata.SameRelease(tt.a, tt.b), tt.name)
-		assert.Equal(t, tt.want, revisiondata.SameRelease(tt.b, tt.a), tt.name)
+		a, b := revisiondata.WithoutRestart(tt.a), revisiondata.WithoutRestart(tt.b)
+		assert.Equal(t, tt.want, a != nil && bytes.Equal(a, b), tt.name)
 	}
+	const stored = `{"spec":{"template":{"$patch":"replace","metadata":{"labels":{"a":"b"}},"spec":{}}}}`
+	assert.True(t, bytes.Equal([]byte(stored), revisiondata.WithoutRestart(data(`,"annotations":{`+restart+`}`, ""))), "records depend on these bytes")
 }
