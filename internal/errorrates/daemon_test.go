@@ -19,6 +19,7 @@ type daemon struct {
 	image    string
 	doomed   bool // the node was latent when it got the pod
 	blocked  bool // the container cannot start
+	hindered bool // the same, for as long as the node has its obstacles
 	started  bool // the container has started at least once
 	crashed  bool // the container waits for its restart
 	ended    bool // the pod is terminating or has failed
@@ -35,6 +36,8 @@ func (t *trial) podChanged(old, pod *corev1.Pod) {
 	}
 	name, _ := placement.TargetNode(last)
 	switch n := t.byName[name]; {
+	case isPull(last):
+		n.reportPull(pod)
 	case old == nil:
 		n.admit(pod)
 	case n.daemon == nil || n.daemon.key.Name != last.Name:
@@ -57,6 +60,7 @@ func (n *node) admit(pod *corev1.Pod) {
 		doomed: n.latent, blocked: n.full && (n.sick || n.latent),
 	}
 	n.daemon = d
+	n.meetObstacles()
 	if !d.blocked && d.image == newImage && n.state == up && n.dice.chance(n.profile.pullErrors) {
 		n.saw("pull error")
 		d.blocked = true
@@ -84,7 +88,7 @@ func (n *node) next(delay time.Duration, event func()) {
 func (n *node) failsInEveryVersion() bool { return n.sick || n.daemon.doomed || n.now < n.roughUntil }
 
 func (n *node) runsBadRelease() bool {
-	return n.daemon.image == newImage && !n.release.isGood() && n.release.breaks(n)
+	return n.daemon.image == newImage && !n.release.isGood() && !n.dormant && n.release.breaks(n)
 }
 
 func (n *node) crashesAtOnce() bool {

@@ -40,7 +40,9 @@ type node struct {
 	dice             dice
 	state            nodeState
 	behavior         fake.PodBehavior
-	daemon           *daemon // nil without a pod
+	pullBehavior     fake.PodBehavior // of a pull pod
+	daemon           *daemon          // nil without a pod
+	obstacles
 
 	sick, latent bool          // see profile
 	full         bool          // on such a node, pods stay Pending instead of crashing
@@ -90,22 +92,41 @@ func (n *node) enter(state nodeState) {
 
 // directKubelet tells the kubelet of package fake what happens next to the pod.
 func (n *node) directKubelet() {
-	var b fake.PodBehavior
-	switch d := n.daemon; {
-	case n.state == silent:
+	b, pull := fake.PodBehavior{Outcome: n.daemonOutcome()}, fake.PodBehavior{Outcome: n.pullOutcome()}
+	switch n.state {
+	case silent:
 		b = fake.PodBehavior{Outcome: fake.NeverStarts, Hangs: true}
-	case n.state == shuttingDown:
-		b.Outcome = fake.Rejected
+		pull = b
+	case shuttingDown:
+		b.Outcome, pull.Outcome = fake.Rejected, fake.Rejected
+	case up, booting:
+	}
+	if b != n.behavior || pull != n.pullBehavior { // because each call visits all pods
+		n.behavior, n.pullBehavior = b, pull
+		n.cluster.SetPodBehaviorOn(n.name, fake.PodBehavior{}) // the kubelet asks behaviorOf again
+	}
+}
+
+func (n *node) daemonOutcome() fake.Outcome {
+	switch d := n.daemon; {
 	case d == nil:
-	case d.blocked:
-		b.Outcome = fake.NeverStarts
+	case d.blocked, d.hindered:
+		return fake.NeverStarts
 	case d.crashed, n.hasProbe && n.crashesAtOnce():
-		b.Outcome = fake.NeverReady
+		return fake.NeverReady
 	}
-	if b != n.behavior { // because each call visits all pods
-		n.behavior = b
-		n.cluster.SetPodBehaviorOn(n.name, b)
+	return fake.Runs
+}
+
+func (t *trial) behaviorOf(pod *corev1.Pod) fake.PodBehavior {
+	n := t.byName[pod.Spec.NodeName]
+	switch {
+	case !isPull(pod):
+		return n.behavior
+	case pod.Spec.Containers[0].Image == oldImage && n.pullBehavior == fake.PodBehavior{Outcome: fake.NeverStarts}:
+		return fake.PodBehavior{} // the node has this image
 	}
+	return n.pullBehavior
 }
 
 // loseContact silences the kubelet. It reports whether the node was up.
@@ -168,11 +189,18 @@ func (n *node) reconnect() {
 
 // replace deletes the node. A new one joins a minute later.
 func (n *node) replace() {
+	n.remove()
+	n.after(time.Minute, n.addSuccessor)
+}
+
+func (n *node) remove() {
+	n.enter(silent)
 	require.NoError(n.tb, fake.Delete[*corev1.Node](n.cluster, types.NamespacedName{Name: n.name}, metav1.DeleteOptions{}))
-	n.after(time.Minute, func() {
-		next := n.addNode(n.slot, n.generation+1, corev1.ConditionFalse)
-		next.saw("new node")
-		next.drawDefects()
-		next.boot()
-	})
+}
+
+func (n *node) addSuccessor() {
+	next := n.addNode(n.slot, n.generation+1, corev1.ConditionFalse)
+	next.saw("new node")
+	next.drawDefects()
+	next.boot()
 }

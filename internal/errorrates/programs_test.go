@@ -67,23 +67,36 @@ func (t *trial) newDaemonSet() *appsv1.DaemonSet {
 type programs struct {
 	client   *fake.Client
 	runners  []*clusterapi.Runner
-	handlers []fake.Handlers
+	handlers []fake.Handlers // the first ones belong to the trial, and one follows for each runner
 }
 
-// startPrograms starts the controller, and the program that steers if the rule needs it.
+// startPrograms starts the program with the policy, and with steering also the controller of Kubernetes.
 func (t *trial) startPrograms() {
+	if t.rule.steered {
+		controller := t.newDriver(clusterapi.Config{})
+		t.start(controller, controller)
+	}
+	t.startProgram()
+}
+
+// startProgram starts the program with the policy.
+func (t *trial) startProgram() {
 	options := daemonset.Options{Policy: policy.FromAnnotation(policy.Annotation)}
 	if !t.rule.steered {
 		controller := t.newDriver(clusterapi.Config{Options: options, Conditions: true})
 		t.start(controller, controller)
 		return
 	}
-	config := clusterapi.Config{Options: options, Select: func(*appsv1.DaemonSet) bool { return true }}
+	config := clusterapi.Config{Options: options, Select: func(ds *appsv1.DaemonSet) bool { return ds.Annotations[policy.Annotation] != "" }}
 	newSyncer, err := steering.Configure(&config, t.client, steering.Options{Program: "example.com/steer"})
 	require.NoError(t.tb, err)
-	controller, steerer := t.newDriver(clusterapi.Config{}), t.newDriver(config)
-	t.start(controller, controller)
+	steerer := t.newDriver(config)
 	t.start(steerer, newSyncer(steerer))
+}
+
+// stopProgram stops the program with the policy. With steering, the controller of Kubernetes continues.
+func (t *trial) stopProgram() {
+	t.runners, t.handlers = t.runners[:len(t.runners)-1], t.handlers[:len(t.handlers)-1]
 }
 
 func (t *trial) newDriver(c clusterapi.Config) *clusterapi.Driver {
@@ -99,6 +112,7 @@ func (t *trial) start(driver *clusterapi.Driver, syncer clusterapi.Syncer) {
 		t.deliver()
 	}})
 	require.NoError(t.tb, err)
+	runner.Add(key)
 	mapper := driver.NewEventMapper()
 	t.runners = append(t.runners, runner)
 	t.handlers = append(t.handlers, fake.Handlers{

@@ -42,6 +42,7 @@ type trial struct {
 	hasProbe      bool          // without a readiness probe, a pod is ready between two crashes
 	toleratesAll  bool          // otherwise a node that is not ready gets no pod
 	timeToFailure time.Duration // see release
+	dormant       bool          // a bad release does no harm yet
 
 	programs
 	cluster *fake.Cluster
@@ -92,6 +93,7 @@ func (t *trial) install() {
 	_, err := fake.Create(t.cluster, t.newDaemonSet())
 	require.NoError(t.tb, err)
 	t.client = t.cluster.NewClient()
+	t.cluster.SetPodBehavior(t.behaviorOf)
 	t.handlers = []fake.Handlers{{Pod: t.podChanged, DaemonSet: t.daemonSetChanged}}
 	t.startPrograms()
 	t.sync()
