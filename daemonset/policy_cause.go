@@ -3,7 +3,6 @@ package daemonset
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -35,19 +34,16 @@ func (a *attempt) nextCause(r *rollout.Record) string {
 
 // causeOf returns why a pod does not work, in the words of the kubelet if it has any.
 func causeOf(pod *corev1.Pod) string {
-	cause, messages := pod.Status.Reason, pod.Status.Message
+	cause := pod.Status.Reason
 	for _, c := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
-		if w, ended := c.State.Waiting, c.State.Terminated; kube.WaitOf(&c).IsError() {
-			cause, messages = cmp.Or(cause, w.Reason), messages+w.Message
+		if ended := c.State.Terminated; kube.WaitOf(&c).IsError() {
+			cause = cmp.Or(cause, c.State.Waiting.Reason)
 		} else if rollout.PatchOf(pod).Restarts(&c) > 1 || ended != nil && ended.ExitCode != 0 && pod.Labels[PullLabel] == "" {
 			cause = cmp.Or(cause, advice.Crash)
 		}
 	}
-	switch says := func(words string) bool { return strings.Contains(messages, words) }; {
-	case says("no space left on device"), says("[DiskPressure]"), says("low on resource: ephemeral-storage"):
-		return advice.FullDisk
-	case pod.Spec.NodeName == "":
+	if pod.Spec.NodeName == "" {
 		return corev1.PodReasonUnschedulable
 	}
-	return cmp.Or(cause, advice.NotReady)
+	return cmp.Or(kube.NodeProblem(pod), cause, advice.NotReady)
 }

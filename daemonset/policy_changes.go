@@ -36,17 +36,18 @@ func sameForAllNodes(a, b *rollout.Record) bool {
 	type shared struct {
 		attempt                                                int64
 		passed                                                 int
-		started, opened                                        time.Time
+		started, opened, disturbed, recovered                  time.Time
 		stable, previous                                       string
 		promoted, staleApproval, keepStable, failed, pullsFull bool
 	}
 	of := func(r *rollout.Record) shared {
 		return shared{
-			r.Attempt, r.Passed, r.Started.UTC(), r.Opened.UTC(), r.Stable, r.Previous,
+			r.Attempt, r.Passed, r.Started.UTC(), r.Opened.UTC(), r.Disturbed.UTC(), r.Recovered.UTC(), r.Stable, r.Previous,
 			r.Promoted, r.StaleApproval, r.KeepStable, len(r.Failed) > 0, len(r.PullWaits) >= pulls.MaxWaits,
 		}
 	}
-	return of(a) == of(b) && slices.Equal(a.Rejected, b.Rejected) && slices.EqualFunc(a.Outages, b.Outages, time.Time.Equal)
+	return of(a) == of(b) && slices.Equal(a.Rejected, b.Rejected) && slices.Equal(a.UndoneOn, b.UndoneOn) &&
+		slices.EqualFunc(a.Outages, b.Outages, time.Time.Equal)
 }
 
 // markDigests marks the nodes that have one of the digests. Two nodes can have the same.

@@ -81,6 +81,8 @@ func (a *attempt) newRecord(last *rollout.Record) rollout.Record {
 		if last.Undone == "" || last.Undone == r.Undone {
 			r.Cause = last.Cause
 		}
+	} else if undone, nodes := a.undoneRelease(); undone != "" {
+		r.UndoneOn = nodes
 	}
 	r.Opened = a.findStart(&r)
 	if a.canRecord() { // otherwise each plan would begin the attempt again, and excuse the nodes that are down

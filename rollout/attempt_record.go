@@ -41,7 +41,7 @@ type Record struct {
 	Orders   int64    `json:"orders,omitempty"`   // the number of the last order; see OrderAnnotation
 	Retried  bool     `json:"retried,omitempty"`  // a retry came while nodes had failed, so the attempt is not rolled back again
 	Undone   string   `json:"undone,omitempty"`   // the release that failed or was rejected, until the next release begins
-	UndoneOn []string `json:"undoneOn,omitempty"` // the names of the first nodes on which it failed
+	UndoneOn []string `json:"undoneOn,omitempty"` // the names of the first nodes on which it failed, also during the next release
 	Cause    string   `json:"cause,omitempty"`    // why Undone was given up, or else why the first node failed, such as CrashLoopBackOff
 
 	Stages Digest    `json:"stages"`           // of Rules.Stages
@@ -59,14 +59,17 @@ type Record struct {
 	PodRemoved []Digest `json:"podRemoved,omitempty"`
 
 	Pools    map[Digest][]Digest `json:"pools,omitempty"`    // the nodes of Chosen by their pool, while a stage with PerLabel is open
-	Baked    []Digest            `json:"baked,omitempty"`    // nodes of Chosen that have baked; their removal does not count against the template
+	Baked    []Digest            `json:"baked,omitempty"`    // members that have baked; their removal does not count against the template
 	Failures map[string]Reason   `json:"failures,omitempty"` // the names of the first nodes of Failed, and why they failed
 
 	Sick      []Digest             `json:"sick,omitempty"`      // nodes on which the daemon was broken before an update; the next attempt keeps them
 	Suspects  []Digest             `json:"suspects,omitempty"`  // nodes whose pod was broken before the undo, until they work or turn out to be sick
 	Tolerated []Digest             `json:"tolerated,omitempty"` // failing nodes within Rules.Tolerate, including removed nodes
-	Outages   []time.Time          `json:"outages,omitempty"`   // when many nodes became unreachable together
+	Outages   []time.Time          `json:"outages,omitempty"`   // when many nodes went down together
 	Unsteady  map[Digest]time.Time `json:"unsteady,omitempty"`  // when a pod became ready again, until it is available and has baked
+
+	Disturbed time.Time `json:"disturbed,omitzero"` // since when many old pods fail; the update waits meanwhile
+	Recovered time.Time `json:"recovered,omitzero"` // when that last ended
 
 	Awaited     map[string]time.Time `json:"awaited,omitempty"`    // since when some nodes have waited for a create; see Totals.Await
 	LastAwaited time.Time            `json:"lastAwaited,omitzero"` // when Awaited or PullWaits last got a node
@@ -148,6 +151,7 @@ func (r *Record) Equal(o *Record) bool { //nolint:cyclop // one list of fields, 
 		sameMap(r.Pools, o.Pools, sameSet) && sameSet(r.Baked, o.Baked) && sameMap(r.Failures, o.Failures, sameReason) &&
 		sameSet(r.Sick, o.Sick) && sameSet(r.Suspects, o.Suspects) && sameSet(r.Tolerated, o.Tolerated) &&
 		slices.EqualFunc(r.Outages, o.Outages, time.Time.Equal) && sameMap(r.Unsteady, o.Unsteady, time.Time.Equal) &&
+		r.Disturbed.Equal(o.Disturbed) && r.Recovered.Equal(o.Recovered) &&
 		sameMap(r.Awaited, o.Awaited, time.Time.Equal) && r.LastAwaited.Equal(o.LastAwaited) &&
 		sameMap(r.PullWaits, o.PullWaits, sameWait) && r.SkipPulls == o.SkipPulls && r.Promoted == o.Promoted &&
 		r.StaleApproval == o.StaleApproval && r.KeepStable == o.KeepStable

@@ -7,11 +7,13 @@ import (
 
 // This file contains the parts of Select for the limits that only an attempt sets.
 
-// stopIfFailed changes the pace if the revision is rejected, or if too many nodes fail.
+// stopIfFailed changes the pace if the revision is rejected, if too many nodes fail, or if old pods fail too.
 func (t *Totals) stopIfFailed(a *Attempt) {
 	switch {
 	case a.isRejected():
 		t.pace = Pace{Partition: AllNodes, Reason: Rejected}
+	case len(a.Record.Failed) == 0 && (!a.Record.Disturbed.IsZero() || t.waitsForWitnesses()):
+		t.pace = t.pace.and(Pace{Partition: AllNodes, Reason: SharedOutage})
 	case a.Rules.MaxFailed == nil:
 	case !a.onTrial() && t.nodes.failing() >= a.Rules.MaxFailed.Pods:
 		t.pace.OnlyRepairs = TooManyFailed

@@ -72,7 +72,7 @@ func (t *Totals) stagePhase(a *Attempt) Phase {
 		return Phase(StillBroken)
 	case untested:
 		return Phase(NoCanaryNodes)
-	case t.nodes.failing() > 0 || len(a.Record.Failed) > 0:
+	case t.nodes.failing() > 0 || len(a.Record.Failed) > 0 || !a.Record.Disturbed.IsZero():
 		return a.openStage().phase()
 	}
 	return t.membersPhase(a)

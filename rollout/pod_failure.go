@@ -1,6 +1,8 @@
 package rollout
 
 import (
+	"cmp"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -51,6 +53,24 @@ func startGraceEnd(pod *corev1.Pod, deadline time.Duration) time.Time {
 		}
 	}
 	return since.Add(grace)
+}
+
+// hasRun reports whether a container of the pod has started. The kubelet gives an unknown status to those of a pod that ends before.
+func hasRun(pod *corev1.Pod) bool {
+	return anyContainer(pod, func(c corev1.ContainerStatus) bool {
+		ended := cmp.Or(c.LastTerminationState.Terminated, c.State.Terminated)
+		return c.State.Running != nil || kube.WaitOf(&c) == kube.CrashLoop || ended != nil && ended.Reason != "ContainerStatusUnknown"
+	})
+}
+
+// isStillFetching reports whether the pod waits for its node, volumes, network or images, so that no container could be tried.
+func isStillFetching(pod *corev1.Pod) bool {
+	cannotStart := func(c corev1.ContainerStatus) bool { return kube.WaitOf(&c) == kube.CannotStart }
+	return pod.Status.Phase != corev1.PodFailed && !hasRun(pod) && !anyContainer(pod, cannotStart)
+}
+
+func anyContainer(pod *corev1.Pod, matches func(corev1.ContainerStatus) bool) bool {
+	return slices.ContainsFunc(pod.Status.InitContainerStatuses, matches) || slices.ContainsFunc(pod.Status.ContainerStatuses, matches)
 }
 
 // endedByShutdown reports whether the kubelet has ended or rejected the pod because its node shuts down.

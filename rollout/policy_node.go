@@ -1,10 +1,6 @@
 package rollout
 
-import (
-	"time"
-
-	corev1 "k8s.io/api/core/v1"
-)
+import "time"
 
 // policyResult is what a policy says about one node.
 type policyResult struct {
@@ -19,11 +15,10 @@ type policyResult struct {
 	heldBeforeTurn bool
 	merits         merits
 	name           string
-	pool           Digest                // see observed.pool
-	why            Reason                // the node is left out, needs help or fails
-	outage         *corev1.NodeCondition // nil if the node is ready
-	ranFor         time.Duration         // how long the updated pod ran before the outage; zero without the detail wentDownLate
-	recheck        time.Time             // when an answer changes by itself; zero means never
+	pool           Digest // see observed.pool
+	why            Reason // the node is left out, needs help or fails
+	loss           loss
+	recheck        time.Time // when an answer changes by itself; zero means never
 }
 
 // result returns what the policy says about the node. It is zero without a policy.

@@ -88,13 +88,13 @@ func (s *Situation) stoppedMessage() string {
 func (s *Situation) returnMessage(text string, next Step) (string, Step) {
 	switch {
 	case s.Phase == rollout.Complete:
-		return "The pods have the stable revision " + s.Hash + ". " + deployAnother, s.retry()
+		return "The pods have the stable revision " + s.Hash + ". " + s.remedy(), s.retry()
 	case s.stableFails():
-		return "Pods of the stable revision " + s.Hash + " fail too, so the return can stop. " + checkReferences + " " + deployAnother, s.retry()
+		return "Pods of the stable revision " + s.Hash + " fail too, so the return can stop. " + checkReferences + " " + s.remedy(), s.retry()
 	case s.Phase == rollout.Updating:
-		return "The pods return to the stable revision " + s.Hash + ". " + deployAnother, s.retry()
+		return "The pods return to the stable revision " + s.Hash + ". " + s.remedy(), s.retry()
 	}
-	return deployAnother + " The return to the stable revision " + s.Hash + " waits. " + text, next
+	return s.remedy() + " The return to the stable revision " + s.Hash + " waits. " + text, next
 }
 
 func (s *Situation) retry() Step {
@@ -108,8 +108,6 @@ func (s *Situation) retry() Step {
 	return Step{retry, "To try this one again, run:", command}
 }
 
-const deployAnother = "Deploy another template."
-
 const checkReferences = "Check that the ConfigMaps, Secrets and images of its template still exist."
 
 func (s *Situation) stableFails() bool {
@@ -120,7 +118,7 @@ func (s *Situation) stableFails() bool {
 // rollbackMessage is for the plan that gives up the current revision.
 func (s *Situation) rollbackMessage() (string, Step) {
 	if s.Rules.KeepSpec {
-		return deployAnother, Step{}
+		return s.remedy(), Step{}
 	}
 	return "The template returns to the stable revision now.", s.undo("If that write fails,")
 }

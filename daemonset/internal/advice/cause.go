@@ -10,7 +10,6 @@ import (
 // These causes are values of rollout.Record.Cause.
 const (
 	Crash    = "CrashLoopBackOff"
-	FullDisk = "DiskPressure"
 	NotReady = "NotReady"
 	Aborted  = "Aborted"
 )
@@ -18,7 +17,7 @@ const (
 // causeMessage says why the release was stopped; empty if that is unknown.
 func (s *Situation) causeMessage() string {
 	text := map[string]string{
-		Crash: "a crash of the new pod", FullDisk: "a full disk", NotReady: "a new pod that was not ready in time",
+		Crash: "a crash of the new pod", kube.FullDisk: "a full disk", NotReady: "a new pod that was not ready in time",
 		"NodeLost": "a node that went down after its update", "PodNotCreated": "a pod that could not be created", "AnalysisFailed": "a failed analysis",
 	}[s.Cause]
 	switch {
@@ -26,8 +25,21 @@ func (s *Situation) causeMessage() string {
 		return ""
 	case s.Cause == Aborted:
 		return "A user has aborted it."
+	case text == "" && kube.IsNodeProblem(s.Cause):
+		text = "a node that lacked resources for the new pod"
 	case s.Cause == "PullFailed", kube.WaitFor(s.Cause) == kube.CannotPull:
 		text = "an image that could not be pulled"
 	}
 	return fmt.Sprintf("The cause was %s (%.63s).", cmp.Or(text, "a new pod that could not run"), s.Cause)
+}
+
+// remedy says what to do about a rejected release.
+func (s *Situation) remedy() string {
+	switch {
+	case !kube.IsNodeProblem(s.Cause) || !s.hasFailed():
+		return "Deploy another template."
+	case len(s.UndoneOn) == 1:
+		return "Repair or replace the node " + someNames(s.UndoneOn, 1) + ", because its kubelet names it as the cause."
+	}
+	return "Repair or replace these nodes, because their kubelets name them as the cause."
 }

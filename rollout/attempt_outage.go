@@ -1,0 +1,155 @@
+package rollout
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/daemonplan/daemonplan/internal/kube"
+)
+
+// This file compares the updated nodes with the others. A symptom is no evidence against the template if a tenth of the nodes on
+// which the template cannot be the cause get it at the same time. These nodes witness an outage.
+//
+// A node that is down shows since when, so Record.Outages needs only the beginning of each outage. A pod that crashes again and
+// again does not show that, so Record.Disturbed and Record.Recovered have the beginning and the end.
+
+// outageSpread is the time within which the nodes of one outage go down.
+const outageSpread = time.Minute
+
+// areEnough reports whether so many of these nodes witness an outage.
+func areEnough(witnesses, nodes int) bool { return witnesses > 0 && 10*witnesses >= nodes }
+
+// seesOutages reports whether an outage can change a result.
+func (s *observed) seesOutages() bool { return s.tolerates() || s.attempt.Rules.MaxFailed != nil }
+
+// sharesOutage reports whether the node or its updated pod has the symptom of an outage, and got it at the same time.
+func (s *observed) sharesOutage() bool {
+	r := &s.attempt.Record
+	if s.outage == nil {
+		return !r.Disturbed.IsZero() && s.works() && s.updated != nil && !s.wasSick() && s.isUnwell(s.updated)
+	}
+	return slices.ContainsFunc(r.Outages, func(at time.Time) bool { return s.outage.LastTransitionTime.Sub(at).Abs() <= outageSpread })
+}
+
+// isUnwell reports whether a pod is not ready, or was not ready within the last deadline.
+func (s *observed) isUnwell(p *Pod) bool {
+	return p.Health == NotReady || !s.hasCome(ReadyChanged(p.Object).Add(s.deadline()))
+}
+
+// isControl reports whether the node has a pod of the stable revision that is expected to work.
+func (s *observed) isControl() bool {
+	return s.seesOutages() && s.onTrial && s.works() && s.isUntouched() && s.hasStableHash(s.outdated) && !s.wasSick()
+}
+
+// isUnwellControl reports whether such a pod has become unwell during the attempt. Neither its start nor that of its node counts.
+func (s *observed) isUnwellControl() bool {
+	if !s.isControl() {
+		return false
+	}
+	r, pod := &s.attempt.Record, s.outdated.Object
+	started := kube.Later(UpdatedAt(pod), s.readyChanged()).Add(outageSpread)
+	if !ReadyChanged(pod).After(kube.Later(started, kube.Later(r.Started, r.Recovered))) {
+		return false
+	}
+	s.hasCome(r.Disturbed.Add(s.deadline())) // see isDisturbed
+	return s.isUnwell(s.outdated)
+}
+
+// isDisturbed reports whether old pods witness an outage. One pod is not enough if there are more, because single pods fail all the
+// time. If no updated pod shares the outage within a deadline, it does not concern the update.
+func (a *advance) isDisturbed() bool {
+	nodes, since := &a.nodes.details, a.next.Disturbed
+	witnesses, concerns := nodes[isUnwellControl], since.IsZero() || a.in.Now.Before(since.Add(a.attempt.Rules.deadline()))
+	return areEnough(witnesses, nodes[isControl]) && witnesses >= min(nodes[isControl], 2) && (concerns || nodes[podSharesOutage] > 0)
+}
+
+// hasJustFailed reports whether an updated pod that had worked has begun to crash a moment ago. The first three restarts take half a minute.
+func (s *weighed) hasJustFailed() bool {
+	if s.why != PodBroken || !s.works() || s.updated == nil {
+		return false
+	}
+	pod := s.updated.Object
+	restarts, _ := containerProblems(pod)
+	return restarts > 0 && restarts <= 3 && ReadyChanged(pod).Sub(UpdatedAt(pod)) > outageSpread &&
+		!s.hasCome(ReadyChanged(pod).Add(min(outageSpread/2, s.deadline())))
+}
+
+// waitsForWitnesses reports whether all failures are so new that old pods can still follow.
+func (t *Totals) waitsForWitnesses() bool {
+	return t.nodes.details[isControl] > 0 && t.nodes.details[hasJustFailed] > 0 && t.nodes.details[hasJustFailed] == t.nodes.failing()
+}
+
+// loss describes a node that went down with a pod during the attempt, while the record has no outage at that time.
+type loss struct {
+	since     time.Time     // zero for all other nodes
+	untouched bool          // the node has only its outdated pod
+	proven    bool          // see observed.isProven
+	onTrial   bool          // see observed.isOnTrial
+	age       time.Duration // of the newest pod, when the node went down
+}
+
+func (s *observed) findLoss() loss {
+	if s.outage == nil || !s.seesOutages() || s.newestPod() == nil || s.downBefore() || s.sharesOutage() || s.ageAtOutage() < 0 {
+		return loss{}
+	}
+	return loss{s.outage.LastTransitionTime.Time, s.isUntouched(), s.isProven(), s.isOnTrial(), s.ageAtOutage()}
+}
+
+// ageAtOutage returns how long the newest pod had existed when the node went down.
+func (s *observed) ageAtOutage() time.Duration {
+	return s.outage.LastTransitionTime.Sub(UpdatedAt(s.newestPod().Object))
+}
+
+// wentDownEarly reports whether the node went down before its updated pod had run for a deadline.
+func (s *observed) wentDownEarly() bool {
+	return s.outage != nil && s.updated != nil && s.ageAtOutage() < s.deadline()
+}
+
+// isOnTrial reports whether the node got its updated pod for the open stage, and is not known to have baked.
+func (s *observed) isOnTrial() bool {
+	r := &s.attempt.Record
+	return s.stage != nil && s.updated != nil && s.belongsTo(s.stage) && !UpdatedAt(s.updated.Object).Before(r.Opened) && !inSet(r.Baked, s.digest)
+}
+
+// isProven reports whether the node went down after its updated pod had baked, and had run for two deadlines.
+func (s *observed) isProven() bool {
+	return s.outage != nil && s.updated != nil && s.ageAtOutage()/2 >= s.deadline() && !s.isOnTrial()
+}
+
+// newOutages returns when enough nodes went down together, oldest first.
+func (a *advance) newOutages() (times []time.Time) {
+	if a.nodes.details[isNewLoss] < 2 {
+		return nil
+	}
+	nodes := a.with(func(n *answers) bool { return n.details[isNewLoss] })
+	slices.SortFunc(nodes, func(x, y *policyResult) int {
+		return cmp.Or(x.loss.since.Compare(y.loss.since), strings.Compare(x.name, y.name))
+	})
+	for i, end := 0, 0; i < len(nodes); i++ {
+		at, last := recordTime(nodes[i].loss.since), end
+		for end < len(nodes) && nodes[end].loss.since.Sub(at) <= outageSpread {
+			end++
+		}
+		if end > last && end-i >= 2 && a.witnessOutage(nodes[i:end]) {
+			times = append(times, at)
+		}
+	}
+	return times
+}
+
+// witnessOutage reports whether nodes that went down together have enough witnesses. Untouched nodes become rare, so updated ones
+// count too. A template takes its nodes down at the same age, so such a node must be proven, or differ in age from most others.
+func (a *advance) witnessOutage(nodes []*policyResult) bool {
+	ages, untouched, witnesses := make([]time.Duration, len(nodes)), 0, 0
+	for i, n := range nodes {
+		ages[i] = n.loss.age
+	}
+	slices.Sort(ages)
+	for _, n := range nodes {
+		differs := !n.loss.onTrial && (n.loss.age-ages[(len(ages)-1)/2]).Abs() > outageSpread
+		untouched, witnesses = untouched+toInt(n.loss.untouched), witnesses+toInt(n.loss.untouched || n.loss.proven || differs)
+	}
+	return areEnough(untouched, a.nodes.details[isUntouched]) || areEnough(witnesses, a.nodes.details[isCounted])
+}

@@ -1,0 +1,72 @@
+package rollout
+
+import (
+	"k8s.io/apimachinery/pkg/util/intstr"
+
+	"github.com/daemonplan/daemonplan/internal/kube"
+)
+
+// This file says which failing nodes Rules.Tolerate can leave out, and how many.
+
+// isTolerated reports whether Record.Tolerated excuses the node. An untouched node must stay in the budget, unless its pull has failed.
+func (s *observed) isTolerated() bool {
+	return s.tolerates() && (!s.isUntouched() || s.lacksImages()) && inSet(s.attempt.Record.Tolerated, s.digest)
+}
+
+// isFirstCanary reports whether the node is a canary, and no stage has shown yet that the template works.
+func (s *observed) isFirstCanary() bool {
+	return s.stage != nil && s.stage.Canary && s.attempt.Record.Passed == 0 && s.belongsTo(s.stage)
+}
+
+// isTolerable reports whether Record.Tolerated can take the node. A verdict always counts. So does the failure of a canary, unless
+// the template has done no harm there, or had baked.
+func (s *weighed) isTolerable() bool {
+	switch {
+	case !s.tolerates() || s.verdict == verdictFailed:
+		return false
+	case s.isUntouched():
+		return s.hasTolerablePull()
+	case !s.evidence.isAgainst() && !s.isOverdue():
+		return false
+	}
+	return !s.isFirstCanary() || s.isProven() || s.hasNodeProblem() && !hasRun(s.updated.Object)
+}
+
+// hasNodeProblem reports whether the kubelet names the node as the reason why the updated pod does not run.
+func (s *observed) hasNodeProblem() bool {
+	return s.updated != nil && kube.NodeProblem(s.updated.Object) != ""
+}
+
+// pointsAtNode reports whether the failure of the node is more likely its own fault than that of the template.
+func (s *observed) pointsAtNode() bool {
+	return s.isUntouched() || s.isProven() || s.hasNodeProblem() || s.works() && s.updated != nil && isStillFetching(s.updated.Object)
+}
+
+// canTolerate reports whether Record.Tolerated can take all tolerable nodes. A canary must be the first, and needs another one.
+func (a *advance) canTolerate() bool {
+	r, added := &a.next, a.nodes.details[isTolerable]
+	if a.nodes.details[isTolerableCanary] > 0 && (len(r.Tolerated)+added > 1 || a.nodes.members()+a.nodes.spares() < 2) {
+		return false
+	}
+	return added > 0 && len(r.Failed) == 0 && len(r.Tolerated)+added <= a.tolerance()
+}
+
+// tolerance returns how many nodes Rules.Tolerate allows now. An invalid value allows none.
+func (a *advance) tolerance() int {
+	limit, all := a.attempt.Rules.Tolerate, a.nodes.details[isCounted]
+	// New and broken nodes update early, and their number depends on the size of the cluster.
+	nodes, _ := Scale(limit, 0, max(a.nodes.updated(), all/5, 1))
+	if limit.Type == intstr.String && !a.roundsUp() { // 2% of ten nodes is no node
+		percent, _ := Scale(limit, 0, 100)
+		nodes = min(nodes, min(percent, 100)*all/100)
+	}
+	return min(nodes, maxListed)
+}
+
+// roundsUp reports whether the failing nodes say little about the release. That is so if each failure points at its node.
+// From 20 nodes, it is also so if they are new or down, because a bad release then breaks more than one.
+func (a *advance) roundsUp() bool {
+	const manyNodes = 20
+	nodes := &a.nodes.details
+	return nodes[isTolerable] > 0 && nodes[lostDaemon] == 0 && (nodes[lostPod] == 0 || nodes[isCounted] >= manyNodes)
+}
