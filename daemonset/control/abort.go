@@ -5,8 +5,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
-	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -67,10 +67,10 @@ func AbortRevision(s daemonset.Snapshot, expected string) (Change, error) {
 }
 
 // requestsKeepSpec also looks into an invalid policy, because a typing error must not make an abort write the template.
-// An unknown policy counts as keepSpec for the same reason.
+// An unknown policy and a misspelled "production" count as keepSpec for the same reason.
 func requestsKeepSpec(ds *appsv1.DaemonSet, plan *daemonset.Plan) bool {
 	return specOf(ds).KeepSpec || mayHaveOwnPolicy(ds) ||
-		policyError(plan) != nil && strings.Contains(strings.ToLower(ds.Annotations[policy.Annotation]), "keepspec")
+		policyError(plan) != nil && regexp.MustCompile(`(?im)keepspec|^\W*prod`).MatchString(ds.Annotations[policy.Annotation])
 }
 
 func (c *Change) keepTemplate(stable string) error {

@@ -3,6 +3,7 @@ package control
 import (
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -18,9 +19,12 @@ import (
 
 var errNoDaemonSet = errors.New("the snapshot is invalid, because it has no DaemonSet")
 
-// Unattended returns a warning if the status shows no response of a program to the rollout policy. Otherwise it is empty.
-// It cannot detect a program that has stopped in the middle of an update.
+// Unattended returns a warning if the status shows no response of a program to the rollout policy, or a refusal of "production".
+// Otherwise it is empty. It cannot detect a program that has stopped in the middle of an update.
 func Unattended(ds *appsv1.DaemonSet) string {
+	if ds != nil && condition.Of(ds, steer.Stalled).Reason == string(steer.InvalidPolicy) && reflect.DeepEqual(specOf(ds), policy.Production()) {
+		return "The program reports InvalidPolicy, so no node updates. If it is older than the policy production, upgrade it."
+	}
 	if steer.FollowerOf(ds) != steer.BySteering {
 		return ""
 	}

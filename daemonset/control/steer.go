@@ -21,7 +21,7 @@ import (
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
 
-// Steer sets a rollout policy, given in YAML or JSON, and the update strategy OnDelete. If the DaemonSet controller itself follows
+// Steer sets a rollout policy, given as text for policy.Parse, and the update strategy OnDelete. If the DaemonSet controller itself follows
 // policies, the strategy stays. Callers check [Unattended] some seconds after the write.
 func Steer(s daemonset.Snapshot, text []byte) (Change, error) {
 	if s.Objects.DaemonSet == nil {

@@ -87,8 +87,8 @@ func OnDelete() DaemonSetOption {
 	}
 }
 
-// Policy sets [policy.Annotation] to a rollout policy in YAML. With [OnDelete], the DaemonSet is steered. An invalid policy
-// causes no panic, so that tests can show what plans do with it.
+// Policy sets [policy.Annotation] to a rollout policy in YAML, or to "production". With [OnDelete], the DaemonSet is steered. An invalid
+// policy causes no panic, so that tests can show what plans do with it.
 func Policy(yaml string) DaemonSetOption {
 	return func(ds *appsv1.DaemonSet) { metav1.SetMetaDataAnnotation(&ds.ObjectMeta, policy.Annotation, yaml) }
 }

@@ -234,7 +234,7 @@ func formOf(t reflect.Type) string {
 	case t.Kind() == reflect.Map:
 		return "labels such as {zone: a}"
 	case t == reflect.TypeFor[Spec]():
-		return "fields such as paused: true"
+		return "the word production, or fields such as paused: true"
 	}
 	return "fields such as {" + fieldNames(t)[0] + ": ...}"
 }

@@ -6,8 +6,11 @@ import (
 	"fmt"
 	"reflect"
 	"strings"
+	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/daemonplan/daemonplan/internal/yamltext"
 	"github.com/daemonplan/daemonplan/rollout"
@@ -23,8 +26,18 @@ const (
 	maxApprovedBytes = 16 << 10
 )
 
+// Production returns the Spec that the word "production" stands for. Its values never change. The caller owns the result.
+func Production() Spec {
+	nodes, tolerated := intstr.FromInt32(1), intstr.FromString("2%")
+	return Spec{
+		Canary: &CanarySpec{Nodes: &nodes}, BakeTime: &metav1.Duration{Duration: 10 * time.Minute},
+		MaxFailed:     &FailureSpec{Pods: 1, Deadline: metav1.Duration{Duration: 5 * time.Minute}, Rollback: true},
+		SkipDownNodes: true, TolerateFailed: &tolerated, KeepSpec: true,
+	}
+}
+
 // Parse reads a [Spec] in YAML or JSON, and checks it. It uses all of the text, or returns an error with the line and the field.
-// The text can have up to 64 KiB.
+// The text can have up to 64 KiB. The word "production" alone stands for [Production].
 func Parse(data []byte) (Spec, error) {
 	var s Spec
 	if _, err := s.read(data, nil); err != nil {
@@ -44,9 +57,11 @@ func (s *Spec) read(data []byte, ds *appsv1.DaemonSet) (rollout.Policy, error) {
 		return rollout.Policy{}, withHint(err, string(data))
 	}
 	d := decoder{text: string(data), lines: map[string]int{}}
-	if !isNull(root) {
+	if root.Tag == "!!str" && strings.TrimSpace(root.Value) == "production" {
+		*s = Production()
+	} else if !isNull(root) {
 		if err := d.decode(root, reflect.ValueOf(s).Elem(), ""); err != nil {
-			return rollout.Policy{}, err
+			return rollout.Policy{}, withHint(err, string(data))
 		}
 	}
 	p, err := s.Policy(ds)
@@ -56,9 +71,12 @@ func (s *Spec) read(data []byte, ds *appsv1.DaemonSet) (rollout.Policy, error) {
 	return p, nil
 }
 
-// withHint extends a syntax error if the text has lines of another language.
+// withHint extends an error if the text has lines of another language, or a line that resembles the word "production".
 func withHint(err error, text string) error {
 	for line := range strings.Lines(text) {
+		if strings.HasPrefix(strings.ToLower(strings.TrimLeft(line, ` {"`)), "prod") {
+			return fmt.Errorf("%w; for the policy production, write that word alone and in lower case", err)
+		}
 		if line = strings.TrimSpace(line); strings.HasPrefix(line, "//") {
 			return fmt.Errorf("%w; start comments with #, not with //", err)
 		}

@@ -18,6 +18,7 @@ var forms = []struct{ give, want string }{
 	{"", `{}`},
 	{"# nothing\n---\n", `{}`},
 	{"canary: null", `{}`},
+	{"production", `{"skipDownNodes":true,"canary":{"nodes":1},"bakeTime":"10m0s","maxFailed":{"pods":1,"deadline":"5m0s","rollback":true},"keepSpec":true,"tolerateFailed":"2%"}`},
 	{"{canary: {nodes: 1, perLabel: example.com/pool}, tolerateFailed: 2%}", `{"canary":{"nodes":1,"perLabel":"example.com/pool"},"tolerateFailed":"2%"}`},
 	{"tolerateFailed: 0", `{"tolerateFailed":0}`},
 	{"\ufeff  Paused: yes\r\n  partition: '3'\r\n---\r\n", `{"paused":true,"partition":3}`},

@@ -60,7 +60,8 @@ Exit status:
 
 The command checks the policy, and sets it together with the update strategy OnDelete. It keeps
 maxUnavailable. If the program controller has written the status, the strategy stays RollingUpdate.
-The command warns if a deploy tool will undo the change.`
+The command warns if a deploy tool will undo the change. It stores the word production as it is, and
+prints the fields that the word stands for. An existing file of that name takes precedence.`
 
 	pauseHelp = `.
 

@@ -10,6 +10,8 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset/status"
 	"github.com/daemonplan/daemonplan/daemonset/summary"
 	"github.com/daemonplan/daemonplan/examples/dsplan/live"
+	"github.com/daemonplan/daemonplan/examples/internal/policyword"
+	"github.com/daemonplan/daemonplan/rollout/policy"
 	"github.com/spf13/cobra"
 )
 
@@ -75,7 +77,8 @@ func (s *statusReader) summarize(ctx context.Context) error {
 	case s.query.name == "":
 		_, err = fmt.Fprint(s.Out, wrapped(s.Out, summary.Table(reports, s.style())))
 	default:
-		_, err = fmt.Fprint(s.Out, s.progress(reports[0], l.cluster.DaemonSets()[0].Objects.DaemonSet))
+		ds := l.cluster.DaemonSets()[0].Objects.DaemonSet
+		_, err = fmt.Fprint(s.Out, s.progress(reports[0], ds), wrapped(s.Out, policyword.Note(ds.Annotations[policy.Annotation])))
 	}
 	return err
 }

@@ -2,12 +2,12 @@ package plugin
 
 import (
 	"context"
-	"io"
-	"os"
+	"fmt"
 	"strings"
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/control"
+	"github.com/daemonplan/daemonplan/examples/internal/policyword"
 	"github.com/spf13/cobra"
 )
 
@@ -86,30 +86,21 @@ func (a *app) verdictCommand() *cobra.Command {
 func (a *app) steerCommand() *cobra.Command {
 	w := &writer{app: a}
 	var file string
-	cmd := w.command("steer NAME --policy FILE", "Give a DaemonSet a rollout policy", func(ctx context.Context, args []string) error {
-		text, err := w.readPolicy(file)
+	cmd := w.command("steer NAME --policy production|FILE", "Give a DaemonSet a rollout policy", func(ctx context.Context, args []string) error {
+		if file == "" {
+			return usagef("steer needs --policy production, or --policy FILE")
+		}
+		text, err := policyword.Read(file, w.In, 1<<20) // more than any valid policy
 		if err != nil {
 			return err
 		}
-		return w.change(ctx, args[0], func(s daemonset.Snapshot) (control.Change, error) { return control.Steer(s, text) })
+		err = w.change(ctx, args[0], func(s daemonset.Snapshot) (control.Change, error) { return control.Steer(s, text) })
+		if err == nil {
+			fmt.Fprint(w.Out, wrapped(w.Out, policyword.Note(string(text))))
+		}
+		return err
 	})
-	cmd.Flags().StringVar(&file, "policy", "", "the `file` with the rollout policy; - is the standard input")
+	cmd.Flags().StringVar(&file, "policy", "", "production, or the `file` with the rollout policy; - is the standard input")
 	cmd.Flags().DurationVar(&w.wait, "timeout", defaultResponseTime, "warn if no program responds within this time; 0 does not check")
 	return cmd
-}
-
-func (w *writer) readPolicy(file string) ([]byte, error) {
-	const limit = 1 << 20 // more than any valid policy
-	switch file {
-	case "":
-		return nil, usagef("steer needs --policy FILE")
-	case "-":
-		return io.ReadAll(io.LimitReader(w.In, limit))
-	}
-	f, err := os.Open(file)
-	if err != nil {
-		return nil, err
-	}
-	defer f.Close()
-	return io.ReadAll(io.LimitReader(f, limit))
 }

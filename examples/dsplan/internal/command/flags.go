@@ -49,6 +49,7 @@ type flags struct {
 	nowFromDump   bool // each snapshot sets now
 	burst         int
 	policyFile    string // empty for the annotation
+	policyText    string // the content of policyFile
 	policy        func(*appsv1.DaemonSet) (rollout.Policy, error)
 	output        string
 	nodes         []string
@@ -64,7 +65,7 @@ func newFlags(now func() time.Time) *flags {
 	f.BoolVar(&f.allNamespaces, "A", false, "use all namespaces (the default); also --all-namespaces")
 	f.BoolVar(&f.recursive, "R", true, "read directories at any depth (always on); also --recursive")
 	f.IntVar(&f.burst, "burst", daemonset.DefaultBurst, "create at most N pods in a plan, and delete at most N (default: 250)")
-	f.fileVar(&f.policyFile, "policy", "use the rollout policy in FILE (default: the annotation\ndaemonplan.dev/rollout-policy of each DaemonSet, unless\nthe input shows that no program follows it)")
+	f.fileVar(&f.policyFile, "policy", "use the rollout policy in FILE, or \"production\" (default: the\nannotation daemonplan.dev/rollout-policy of each DaemonSet,\nunless the input shows that no program follows it)")
 	f.funcVar("now", "TIME", "plan for this time (default: the current time); \"dump\" is the time\nof the newest observation in the dump",
 		f.setNow)
 	f.funcVar("f", "PATH...", "read a dump from files, directories or archives, \"-\" for standard\ninput; can be repeated; also --filename",

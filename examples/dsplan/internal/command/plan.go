@@ -127,7 +127,7 @@ func (r *run) planEach(daemonSets []dump.DaemonSet, origin string, v view) {
 			r.printSummary(p.name+origin, p.plan)
 			say(r.out, note)
 		default:
-			r.printText(p.name+origin, v.text(p)+note)
+			r.printText(p.name+origin, v.text(p)+r.policyNote(ds.Objects.DaemonSet)+note)
 		}
 	}
 }

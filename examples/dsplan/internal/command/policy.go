@@ -1,11 +1,12 @@
 package command
 
 import (
+	"cmp"
 	"fmt"
-	"io"
 	"regexp"
 
 	"github.com/daemonplan/daemonplan/daemonset/steer"
+	"github.com/daemonplan/daemonplan/examples/internal/policyword"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 	appsv1 "k8s.io/api/apps/v1"
 )
@@ -29,9 +30,16 @@ func (r *run) followerNote(name string, ds *appsv1.DaemonSet) string {
 	return ""
 }
 
-// readPolicy reads the file of the flag -policy.
-func (r *run) readPolicy(in io.Reader) error {
-	data, err := io.ReadAll(io.LimitReader(in, maxPolicyFile+1))
+// policyNote returns a line with the fields of the policy, if the policy is a word.
+func (r *run) policyNote(ds *appsv1.DaemonSet) string {
+	return policyword.Note(cmp.Or(r.policyText, ds.Annotations[policy.Annotation]))
+}
+
+// readPolicy reads the policy that the flag -policy names.
+func (r *run) readPolicy() error {
+	r.show("reading " + displayName(r.policyFile))
+	data, err := policyword.Read(r.policyFile, r.in, maxPolicyFile+1)
+	r.progress.clear()
 	if err != nil {
 		return err
 	}
@@ -45,6 +53,6 @@ func (r *run) readPolicy(in io.Reader) error {
 	if regexp.MustCompile(`^(\s|\x{FEFF}|#.*|---|\.\.\.|null|~)*$`).Match(data) {
 		r.warn(r.spell("policy") + " " + oneLine(displayName(r.policyFile)) + ": is empty, so no rollout policy applies, not even that of an annotation")
 	}
-	r.policy = spec.Policy
+	r.policy, r.policyText = spec.Policy, string(data)+"\n" // an empty file overrides the annotation too
 	return nil
 }

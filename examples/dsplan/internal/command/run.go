@@ -49,7 +49,7 @@ func (r *run) parse(args []string) error {
 	if r.policyFile == "" {
 		return nil
 	}
-	if err := r.open(r.policyFile, r.readPolicy); err != nil {
+	if err := r.readPolicy(); err != nil {
 		return fmt.Errorf("%s %s: %w", r.spell("policy"), displayName(r.policyFile), err)
 	}
 	return nil

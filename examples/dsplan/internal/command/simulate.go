@@ -110,7 +110,7 @@ func (s *simulation) simulate(ctx context.Context, ds dump.DaemonSet) {
 	case jsonOutput:
 		s.printJSON(simulationJSON{DaemonSet: name, Result: result, Capacity: result.Capacity})
 	default:
-		s.printText(name, simulate.Report(result)+s.conclusion(result)+note+timeline(result))
+		s.printText(name, simulate.Report(result)+s.conclusion(result)+s.policyNote(ds.Objects.DaemonSet)+note+timeline(result))
 	}
 }
 

@@ -1,0 +1,43 @@
+// Package policyword reads the policy flag of dsplan and kubectl-dsplan, and explains the word "production".
+package policyword
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+)
+
+const word = "production"
+
+// Read returns up to limit bytes of the policy that a flag names. "-" is the standard input. A file takes precedence over the word.
+func Read(name string, stdin io.Reader, limit int64) ([]byte, error) {
+	_, linkErr := os.Lstat(name) // so that a broken link counts as an unreadable file
+	info, err := os.Stat(name)
+	switch noFile := os.IsNotExist(linkErr) || err == nil && info.IsDir(); {
+	case name == "-":
+		return io.ReadAll(io.LimitReader(stdin, limit))
+	case noFile && strings.TrimSpace(name) == word:
+		return []byte(word), nil
+	case noFile && strings.HasPrefix(strings.ToLower(name), "prod"):
+		return nil, fmt.Errorf("there is no file %q; name a file, or write the word %s", name, word)
+	}
+	file, err := os.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	return io.ReadAll(io.LimitReader(file, limit))
+}
+
+// Note returns a line that ends with the fields that the word stands for. It is empty for any other policy.
+func Note(policy string) string {
+	var value string
+	if yaml.Unmarshal([]byte(policy), &value) != nil || strings.TrimSpace(value) != word {
+		return ""
+	}
+	return "policy: production stands for {canary: {nodes: 1}, bakeTime: 10m, skipDownNodes: true, " +
+		"maxFailed: {pods: 1, deadline: 5m, rollback: true}, tolerateFailed: 2%, keepSpec: true}\n"
+}
