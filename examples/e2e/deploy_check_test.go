@@ -48,13 +48,9 @@ func deployPageYAML(t *testing.T) (ds appsv1.DaemonSet, check fluxCheck) {
 func TestFluxCheckWaitsLongEnough(t *testing.T) {
 	ds, check := deployPageYAML(t)
 	require.True(t, check.Wait, "otherwise a Kustomization never evaluates the expressions")
-	var spec struct {
-		BakeTime  metav1.Duration `json:"bakeTime"`
-		MaxFailed struct {
-			Deadline metav1.Duration `json:"deadline"`
-		} `json:"maxFailed"`
-	}
-	require.NoError(t, yaml.Unmarshal([]byte(ds.Annotations[policy.Annotation]), &spec))
+	spec, err := policy.Parse([]byte(ds.Annotations[policy.Annotation]))
+	require.NoError(t, err)
+	require.Equal(t, policy.Production(), spec)
 	require.Positive(t, spec.BakeTime.Duration)
 	require.Greater(t, check.Timeout.Duration, spec.BakeTime.Duration+spec.MaxFailed.Deadline.Duration)
 }

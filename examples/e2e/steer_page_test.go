@@ -18,7 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 )
 
-// TestSteerPage runs the kubectl commands of docs/first-canary.md, with both programs.
+// TestSteerPage runs the kubectl commands of docs/first-canary.md and an update with an approval, with both programs.
 func TestSteerPage(t *testing.T) {
 	plane := sharedPlane(t)
 	t.Run("steer", func(t *testing.T) {
@@ -58,57 +58,91 @@ func followPage(s *fixture, strategy appsv1.DaemonSetUpdateStrategyType) {
 		i := slices.IndexFunc(page, func(command string) bool { return strings.HasSuffix(command, end) })
 		require.GreaterOrEqual(t, i, 0, "the page has no command that ends with %q", end)
 		left = slices.DeleteFunc(left, func(command string) bool { return command == page[i] })
-		out, err := s.shell("cd ../..; " + page[i] + " 2>&1")
-		t.Logf("$ %s\n%s", page[i], out)
-		if wantExit == 0 {
-			require.NoError(t, err)
-		} else {
-			require.ErrorContains(t, err, fmt.Sprint("exit status ", wantExit))
-		}
-		return out
+		return s.runInRoot(page[i], wantExit)
 	}
 
-	assert.NotContains(t, run("canary.yaml", 0), "warning")
+	assert.NotContains(t, run("production", 0), "warning")
 	s.waitForPhase(steer.Complete)
 	assert.Equal(t, appsv1.DaemonSetUpdateStrategy{Type: strategy, RollingUpdate: budget}, s.get().Spec.UpdateStrategy)
 	assert.Equal(t, steer.IsRequested(s.get()), condition(s.get(), steer.Recorded).Status == corev1.ConditionTrue)
-	stable := s.get().Spec.Template
+	approveAndAbort(s, run)
+	rejectAndRetry(s, run)
+
+	assert.NotContains(t, run("hand-back agent", 0), "warning")
+	assert.NotContains(t, s.get().Annotations, policy.Annotation)
+	s.rollout("status")
+	assert.Empty(t, left, "this test must run every command")
+}
+
+// rejectAndRetry ships a bad and a good release with the policy production. It shortens the times in the fields that steer prints.
+func rejectAndRetry(s *fixture, run func(end string, wantExit int) string) {
+	t := s.t
+	_, fields, found := strings.Cut(run("production", 0), "stands for ")
+	require.True(t, found)
+	assert.Equal(t, "production", s.get().Annotations[policy.Annotation])
+	run(":missing", 0)
+	s.waitForVersions("missing:1 v1:4")
+	s.replaceInPolicy("production", strings.NewReplacer("10m", "1s", "5m", "2s").Replace(fields))
+	assert.Contains(t, run("--watch", 4), s.node(0))
+	s.waitForPhase(steer.Rejected)
+	s.replaceInPolicy("deadline: 2s", "deadline: 5m")
+	run("retry agent", 0)
+
+	run(":v2", 0)
+	run("--timeout=1h", 0)
+	assert.Equal(t, "v2:5", s.versions())
+}
+
+// approveAndAbort uses the commands that the policy production does not need. It begins and ends with v1 on all nodes.
+func approveAndAbort(s *fixture, run func(end string, wantExit int) string) {
+	t, stable := s.t, s.get().Spec.Template
+	dsplan := func(args string, wantExit int) string { return s.runInRoot("kubectl dsplan "+args, wantExit) }
+	assert.NotContains(t, dsplan("steer agent --policy examples/steer/canary.yaml", 0), "warning")
 
 	run(":missing", 0)
 	s.replaceInPolicy("deadline: 5m", "deadline: 2s") // a node that has just started excuses a failed pull for a deadline
 	assert.Contains(t, run("--watch", 4), s.node(0))
 	s.replaceInPolicy("deadline: 2s", "deadline: 5m")
 	assert.Equal(t, "missing:1 v1:4", s.versions())
-	assert.Contains(t, run("approve agent", 1), "does not await approval")
-	run("pause agent", 0)
+	assert.Contains(t, dsplan("approve agent", 1), "does not await approval")
+	dsplan("pause agent", 0)
 	s.kubectl("", "set", "env", "daemonset/agent", "SECOND=bad")
 	s.waitForPhase(steer.Paused)
-	run("abort agent", 0)
+	dsplan("abort agent", 0)
 	assert.Equal(t, stable, s.get().Spec.Template)
 	s.waitForPhase(steer.Complete)
 	assert.Equal(t, "v1:5", s.versions())
 
 	run(":v2", 0)
 	s.waitForPhase(steer.AwaitingApproval)
-	assert.Contains(t, run("status agent", 3), "AwaitingApproval")
+	assert.Contains(t, dsplan("status agent", 3), "AwaitingApproval")
 	assert.Contains(t, run("--dry-run=server", 0), "releases the update")
-	run("pause agent", 0)
-	assert.Contains(t, run("approve agent", 0), "/5 is approved")
+	dsplan("pause agent", 0)
+	assert.Contains(t, dsplan("approve agent", 0), "/5 is approved")
 	s.settlesIn(steer.Paused)
 	assert.Equal(t, "v1:4 v2:1", s.versions())
-	run("resume agent", 0)
+	dsplan("resume agent", 0)
 	run("--timeout=1h", 0)
 	assert.Equal(t, "v2:5", s.versions())
 	s.mustShell(documentedWait(t))
 
-	assert.Contains(t, run("abort agent", 1), "already current")
+	assert.Contains(t, dsplan("abort agent", 1), "already current")
 	s.rollout("undo")
 	s.waitForPhase(steer.Complete)
 	assert.Equal(t, "v1:5", s.versions())
-	assert.NotContains(t, run("hand-back agent", 0), "warning")
-	assert.NotContains(t, s.get().Annotations, policy.Annotation)
-	s.rollout("status")
-	assert.Empty(t, left, "this test must run every command")
+}
+
+// runInRoot runs a command in the root of the checkout, checks its exit status, and returns its output.
+func (s *fixture) runInRoot(command string, wantExit int) string {
+	s.t.Helper()
+	out, err := s.shell("cd ../..; " + command + " 2>&1")
+	s.t.Logf("$ %s\n%s", command, out)
+	if wantExit == 0 {
+		require.NoError(s.t, err)
+	} else {
+		require.ErrorContains(s.t, err, fmt.Sprint("exit status ", wantExit))
+	}
+	return out
 }
 
 func (s *fixture) replaceInPolicy(old, replacement string) {
