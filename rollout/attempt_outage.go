@@ -26,11 +26,17 @@ func (s *observed) seesOutages() bool { return s.tolerates() || s.attempt.Rules.
 
 // sharesOutage reports whether the node or its updated pod has the symptom of an outage, and got it at the same time.
 func (s *observed) sharesOutage() bool {
-	r := &s.attempt.Record
 	if s.outage == nil {
-		return !r.Disturbed.IsZero() && s.works() && s.updated != nil && !s.wasSick() && s.isUnwell(s.updated)
+		return s.isJudgedLater() && !s.wasSick() && s.isUnwell(s.updated)
 	}
-	return slices.ContainsFunc(r.Outages, func(at time.Time) bool { return s.outage.LastTransitionTime.Sub(at).Abs() <= outageSpread })
+	return slices.ContainsFunc(s.attempt.Record.Outages, func(at time.Time) bool {
+		return s.outage.LastTransitionTime.Sub(at).Abs() <= outageSpread
+	})
+}
+
+// isJudgedLater reports whether the updated pod of a working node cannot fail now, because old pods witness an outage.
+func (s *observed) isJudgedLater() bool {
+	return s.works() && s.updated != nil && !s.attempt.Record.Disturbed.IsZero()
 }
 
 // isUnwell reports whether a pod is not ready, or was not ready within the last deadline.
@@ -65,15 +71,16 @@ func (a *advance) isDisturbed() bool {
 	return areEnough(witnesses, nodes[isControl]) && witnesses >= min(nodes[isControl], 2) && (concerns || nodes[podSharesOutage] > 0)
 }
 
-// hasJustFailed reports whether an updated pod that had worked has begun to crash a moment ago. The first three restarts take half a minute.
+// hasJustFailed reports whether the template had worked, and the updated pod began to crash a moment ago. The kubelet needs
+// about as long for the first three restarts.
 func (s *weighed) hasJustFailed() bool {
 	if s.why != PodBroken || !s.works() || s.updated == nil {
 		return false
 	}
-	pod := s.updated.Object
-	restarts, _ := containerProblems(pod)
-	return restarts > 0 && restarts <= 3 && ReadyChanged(pod).Sub(UpdatedAt(pod)) > outageSpread &&
-		!s.hasCome(ReadyChanged(pod).Add(min(outageSpread/2, s.deadline())))
+	restarts, _ := containerProblems(s.updated.Object)
+	since := ReadyChanged(s.updated.Object)
+	hadWorked := s.attempt.Record.Passed > 0 || since.Sub(UpdatedAt(s.updated.Object)) > outageSpread
+	return hadWorked && restarts > 0 && restarts <= 3 && !s.hasCome(since.Add(min(outageSpread/2, s.deadline())))
 }
 
 // waitsForWitnesses reports whether all failures are so new that old pods can still follow.

@@ -44,7 +44,7 @@ var mishaps = []mishap{
 	{"registry", 4 * time.Minute, false, onAll(obstruct(obstacles{pullError: registryDown}))},
 	{"all-replaced", 3 * time.Minute, false, onAll(func(n *node) func() { n.addSuccessor(); return n.remove })},
 	{"scale-to-zero", medium, false, onAll(func(n *node) func() { n.remove(); return n.addSuccessor })},
-	{"program-restart", 2 * time.Minute, false, func(n *node) func() { n.stopProgram(); return n.startProgram }},
+	{"program-restart", 2 * time.Minute, false, func(n *node) func() { n.stopProgram(); return n.restartProgram }},
 	{"rollout-restart", step, false, edit(restartTemplate, nil)},
 	{"same-template", step, false, edit(applyAgain, nil)},
 	{"policy-removed", 2 * time.Minute, false, edit(removePolicy, restorePolicy)},

@@ -94,6 +94,17 @@ func (t *trial) startProgram() {
 	t.start(steerer, newSyncer(steerer))
 }
 
+// restartProgram starts the program again, whose informers begin with an event for each object.
+func (t *trial) restartProgram() {
+	t.deliver()
+	t.startProgram()
+	informers := t.cluster.NewClient()
+	defer informers.Close()
+	for _, event := range informers.Events() {
+		t.handlers[len(t.handlers)-1].Handle(event)
+	}
+}
+
 // stopProgram stops the program with the policy. With steering, the controller of Kubernetes continues.
 func (t *trial) stopProgram() {
 	t.runners, t.handlers = t.runners[:len(t.runners)-1], t.handlers[:len(t.handlers)-1]
@@ -112,7 +123,6 @@ func (t *trial) start(driver *clusterapi.Driver, syncer clusterapi.Syncer) {
 		t.deliver()
 	}})
 	require.NoError(t.tb, err)
-	runner.Add(key)
 	mapper := driver.NewEventMapper()
 	t.runners = append(t.runners, runner)
 	t.handlers = append(t.handlers, fake.Handlers{
