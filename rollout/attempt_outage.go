@@ -72,7 +72,7 @@ func (a *advance) isDisturbed() bool {
 }
 
 // hasJustFailed reports whether the template had worked, and the updated pod began to crash a moment ago. The kubelet needs
-// about as long for the first three restarts.
+// about as long until the third restart.
 func (s *weighed) hasJustFailed() bool {
 	if s.why != PodBroken || !s.works() || s.updated == nil {
 		return false
@@ -80,7 +80,7 @@ func (s *weighed) hasJustFailed() bool {
 	restarts, _ := containerProblems(s.updated.Object)
 	since := ReadyChanged(s.updated.Object)
 	hadWorked := s.attempt.Record.Passed > 0 || since.Sub(UpdatedAt(s.updated.Object)) > outageSpread
-	return hadWorked && restarts > 0 && restarts <= 3 && !s.hasCome(since.Add(min(outageSpread/2, s.deadline())))
+	return hadWorked && restarts > 0 && restarts < 3 && !s.hasCome(since.Add(min(outageSpread/2, s.deadline())))
 }
 
 // waitsForWitnesses reports whether all failures are so new that old pods can still follow.
@@ -98,14 +98,17 @@ type loss struct {
 }
 
 func (s *observed) findLoss() loss {
-	if s.outage == nil || !s.seesOutages() || s.newestPod() == nil || s.downBefore() || s.sharesOutage() || s.ageAtOutage() < 0 {
+	if s.outage == nil || !s.seesOutages() || len(s.Pods) == 0 || s.downBefore() || s.sharesOutage() || s.ageAtOutage() < 0 {
 		return loss{}
 	}
 	return loss{s.outage.LastTransitionTime.Time, s.isUntouched(), s.isProven(), s.isOnTrial(), s.ageAtOutage()}
 }
 
-// ageAtOutage returns how long the newest pod had existed when the node went down.
+// ageAtOutage returns how long the newest pod had existed when the node went down. It is zero if all pods terminate.
 func (s *observed) ageAtOutage() time.Duration {
+	if s.newestPod() == nil {
+		return 0
+	}
 	return s.outage.LastTransitionTime.Sub(UpdatedAt(s.newestPod().Object))
 }
 
