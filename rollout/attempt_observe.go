@@ -136,7 +136,7 @@ func (s *observed) endsRepair() bool { return s.Missing && s.downBefore() && !s.
 // because a node gets them when a new pod takes it down.
 func (s *observed) isReached() bool {
 	switch {
-	case s.terms.Exempt, s.downBefore(), s.waitsToBeAdded(), !s.chosen && s.downUntouched():
+	case s.terms.Exempt, s.downBefore(), s.waitsToBeAdded(), !s.chosen && (s.downUntouched() || s.downBeforeItsPodRan()):
 		return false
 	case s.updated != nil:
 		return s.onTrial || !UpdatedAt(s.updated.Object).Before(s.attempt.Record.Started)
@@ -163,6 +163,12 @@ func (s *observed) downBefore() bool {
 func (s *observed) downUntouched() bool {
 	return s.outage != nil && slices.ContainsFunc(s.Pods, func(p Pod) bool { return !p.Updated }) &&
 		!slices.ContainsFunc(s.Pods, func(p Pod) bool { return p.ChangedBy(s.outage.LastTransitionTime.Time) })
+}
+
+// downBeforeItsPodRan reports whether the node is down or removed, and got an updated pod before its turn that never ran. That happens
+// in a shutdown, in which the kubelet ends the outdated pod.
+func (s *observed) downBeforeItsPodRan() bool {
+	return !s.works() && s.updated != nil && !hasRun(s.updated.Object) && (!s.hasTurn() || UpdatedAt(s.updated.Object).Before(s.attempt.Record.Opened))
 }
 
 // readyChanged returns when the node last went down or became ready. The time is zero without a Ready condition.

@@ -80,7 +80,8 @@ func (s *weighed) hasJustFailed() bool {
 	restarts, _ := containerProblems(s.updated.Object)
 	since := ReadyChanged(s.updated.Object)
 	hadWorked := s.attempt.Record.Passed > 0 || since.Sub(UpdatedAt(s.updated.Object)) > outageSpread
-	return hadWorked && restarts > 0 && restarts < 3 && !s.hasCome(since.Add(min(outageSpread/2, s.deadline())))
+	first, unsteady := s.unsteadySince() // an earlier crash has given the old pods their time
+	return hadWorked && (!unsteady || since.Sub(first) <= outageSpread) && restarts > 0 && restarts < 3 && !s.hasCome(since.Add(min(outageSpread/2, s.deadline())))
 }
 
 // waitsForWitnesses reports whether all failures are so new that old pods can still follow.

@@ -49,18 +49,21 @@ func (s scenario) measure(tb testing.TB, first, seeds uint64) tally {
 }
 
 // BenchmarkErrorRates compares the recommended policy with an update without a policy.
-func BenchmarkErrorRates(b *testing.B) { benchmark(b, noPolicy, recommended) }
+func BenchmarkErrorRates(b *testing.B) { benchmark(b, releases, noPolicy, recommended) }
 
 // BenchmarkVariants measures the recommended policy with steering, and with one canary in each pool.
-func BenchmarkVariants(b *testing.B) { benchmark(b, steered, perPool) }
+func BenchmarkVariants(b *testing.B) { benchmark(b, releases, steered, perPool) }
 
-func benchmark(b *testing.B, rules ...rule) {
+// BenchmarkDisguised measures what the excuses of the recommended policy cost.
+func BenchmarkDisguised(b *testing.B) { benchmark(b, disguised, recommended) }
+
+func benchmark(b *testing.B, kinds []release, rules ...rule) {
 	b.Helper()
 	first, seeds := number(b, "DAEMONPLAN_FIRST_SEED", 0), number(b, "DAEMONPLAN_SEEDS", 200)
 	for _, p := range []profile{calm, spot} {
 		for _, size := range []int{1, 2, 3, 5, 10, 20, 100, 1000} {
 			for _, rule := range rules {
-				for _, release := range releases {
+				for _, release := range kinds {
 					s := scenario{profile: p, size: size, rule: rule, release: release, trace: seeds == 1}
 					b.Run(s.String(), func(b *testing.B) {
 						var sum tally

@@ -61,6 +61,7 @@ func (n *node) admit(pod *corev1.Pod) {
 	}
 	n.daemon = d
 	n.meetObstacles()
+	n.showNetwork(fake.Healthy)
 	if !d.blocked && d.image == newImage && n.state == up && n.dice.chance(n.profile.pullErrors) {
 		n.saw("pull error")
 		d.blocked = true

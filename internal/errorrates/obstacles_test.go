@@ -12,6 +12,8 @@ import (
 const (
 	noSpace      = "failed to extract layer: write /var/lib/containerd/tmp: no space left on device"
 	unauthorized = "failed to authorize: failed to fetch oauth token: unexpected status: 401 Unauthorized"
+	notFound     = "not found"
+	noPlatform   = "no match for platform in manifest: not found"
 	registryDown = "unexpected status from HEAD request: 503 Service Unavailable"
 	lowOnDisk    = "The node was low on resource: ephemeral-storage. "
 	hasPressure  = "Pod was rejected: The node had condition: [DiskPressure]. "
@@ -41,15 +43,27 @@ func (n *node) setObstacles(o obstacles) {
 // meetObstacles decides whether the daemon, which has not started yet, can do so.
 func (n *node) meetObstacles() {
 	d := n.daemon
-	d.hindered = n.pressure || n.pullError != "" && d.image == newImage
+	d.hindered = n.pressure || n.errorOfPull() != "" && d.image == newImage
 	switch {
 	case n.pressure:
 		n.next(step, func() { n.evict(hasPressure) })
 	case d.hindered:
-		n.next(step, func() { n.report(n.failedPull(), 0) })
+		n.next(step, func() {
+			if n.report(n.failedPull(), 0); n.pullError == "" && !n.failsInEveryVersion() {
+				n.noteHarm()
+			}
+		})
 	default:
 		n.next(step, func() {})
 	}
+}
+
+// errorOfPull returns why the node does not get the new image; empty if it does.
+func (n *node) errorOfPull() string {
+	if n.pullError == "" && !n.release.isGood() && n.release.breaks(n) {
+		return n.release.pullError
+	}
+	return n.pullError
 }
 
 func (n *node) evict(message string) {
@@ -58,7 +72,7 @@ func (n *node) evict(message string) {
 
 func (n *node) failedPull() corev1.ContainerState {
 	state := waiting("ErrImagePull")
-	state.Waiting.Message = `failed to pull and unpack image "` + newImage + `": ` + n.pullError
+	state.Waiting.Message = `failed to pull and unpack image "` + newImage + `": ` + n.errorOfPull()
 	return state
 }
 
@@ -66,7 +80,7 @@ func (n *node) pullOutcome() fake.Outcome {
 	switch {
 	case n.pressure || n.noRoom:
 		return fake.Rejected
-	case n.pullError != "":
+	case n.errorOfPull() != "":
 		return fake.NeverStarts
 	}
 	return fake.Runs

@@ -1,6 +1,10 @@
 package errorrates_test
 
-import "time"
+import (
+	"time"
+
+	"github.com/daemonplan/daemonplan/clusterapi/fake"
+)
 
 const (
 	oldImage = "registry.example/agent:old"
@@ -14,6 +18,8 @@ type release struct {
 	earliest, latest time.Duration    // how long a container runs first; a trial draws one time for all nodes
 	killsNode        bool             // otherwise the container crashes
 	staysDown        bool             // no autoscaler replaces a killed node
+	breaksNetwork    bool             // the crash makes the node NotReady, as with a network plugin
+	pullError        string           // if it is not empty, the container never starts
 }
 
 var (
@@ -21,16 +27,29 @@ var (
 	crash     = release{name: "crash", breaks: everyNode}
 	lateCrash = release{name: "late-crash", breaks: everyNode, earliest: 2 * time.Minute, latest: 8 * time.Minute}
 	killsNode = release{name: "kills-node", breaks: everyNode, earliest: 10 * time.Second, latest: 3 * time.Minute, killsNode: true}
-	onePool   = release{name: "one-pool", breaks: func(n *node) bool { return n.slot%pools == 0 }}
+	onePool   = release{name: "one-pool", breaks: firstPool}
 	fewNodes  = release{name: "few-nodes", breaks: func(n *node) bool { return n.unlucky }}
 
 	releases = []release{good, crash, lateCrash, killsNode, onePool, fewNodes}
 )
 
+// disguised are bad releases that look like the faults for which the policy has an excuse.
+var disguised = []release{
+	{name: "network", breaks: everyNode, breaksNetwork: true},
+	{name: "network-pool", breaks: firstPool, breaksNetwork: true},
+	{name: "kills-pool", breaks: firstPool, earliest: 10 * time.Second, latest: 3 * time.Minute, killsNode: true},
+	{name: "kills-late", breaks: everyNode, earliest: 6 * time.Minute, latest: 9 * time.Minute, killsNode: true},
+	{name: "too-large", breaks: everyNode, pullError: noSpace},
+	{name: "no-image", breaks: everyNode, pullError: notFound},
+	{name: "no-image-pool", breaks: firstPool, pullError: noPlatform},
+}
+
 // unluckyShare is the probability that fewNodes breaks a node.
 const unluckyShare = 0.05
 
 func everyNode(*node) bool { return true }
+
+func firstPool(n *node) bool { return n.slot%pools == 0 }
 
 func (r release) isGood() bool { return r.breaks == nil }
 
@@ -51,14 +70,28 @@ func (t *trial) ensureUnluckyNode() {
 
 // strike lets the bad release take effect on a node. An autoscaler replaces a killed node after some minutes.
 func (n *node) strike() {
-	if !n.harmed {
-		n.harmed = true
-		n.harm++
-		n.logf("%s: harmed", n.name)
+	n.noteHarm()
+	if n.release.breaksNetwork {
+		n.after(2*step, func() { n.showNetwork(fake.NotReady) })
 	}
 	if !n.release.killsNode {
 		n.crash()
 	} else if n.loseContact() && !n.release.staysDown {
 		n.after(n.dice.between(3*time.Minute, 20*time.Minute), n.replace)
+	}
+}
+
+func (n *node) noteHarm() {
+	if !n.harmed {
+		n.harmed = true
+		n.harm++
+		n.logf("%s: harmed", n.name)
+	}
+}
+
+// showNetwork sets the health of a running node, if the daemon is its network plugin.
+func (n *node) showNetwork(health fake.Health) {
+	if n.release.breaksNetwork && n.state == up && n.daemon != nil && n.runsBadRelease() == (health == fake.NotReady) {
+		n.cluster.SetNodeHealth(n.name, health)
 	}
 }
