@@ -11,7 +11,6 @@ import (
 
 // TestRejectionNamesItsCause checks each stalled message, because a deploy tool prints the first one that it sees.
 func TestRejectionNamesItsCause(t *testing.T) {
-	const noSpace = "write /var/lib/containerd/x: no space left on device"
 	waits := func(status string) func(*timeline) { return func(l *timeline) { l.statusOn("n00", status, time.Hour) } }
 	ends := func(reason, message string) func(*timeline) {
 		return func(l *timeline) {
@@ -31,11 +30,11 @@ func TestRejectionNamesItsCause(t *testing.T) {
 		{waits("CreateContainerConfigError: secret not found"), "a new pod that could not run (CreateContainerConfigError)"},
 		{waits("ErrImagePull: " + noSpace), "a full disk (DiskPressure)"},
 		{ends("Evicted", "Pod was rejected: The node had condition: [DiskPressure]. "), "a full disk (DiskPressure)"},
-		{ends("OutOfcpu", "Pod was rejected: Node didn't have enough resource: cpu"), "a new pod that could not run (OutOfcpu)"},
+		{ends("OutOfcpu", "Pod was rejected: Node didn't have enough resource: cpu"), "a node that lacked resources for the new pod (OutOfcpu)"},
 		{func(l *timeline) { l.setNode("n00", corev1.ConditionUnknown) }, "a node that went down after its update (NodeLost)"},
 	} {
 		t.Run(tt.want, func(t *testing.T) {
-			l := newTimeline(t, 3, 1, production)
+			l := newTimeline(t, 3, 1, careful+", keepSpec: true")
 			l.insists = true
 			l.release("v2")
 			l.run(6 * time.Minute)
@@ -47,6 +46,9 @@ func TestRejectionNamesItsCause(t *testing.T) {
 				require.Regexp(t, `^Revision \w+ failed on n00, and is rejected( until a retry)?\. The cause was `, message)
 				require.Contains(t, message, tt.want)
 			}
+			blamesNode := strings.Contains(tt.want, "DiskPressure") || strings.Contains(tt.want, "OutOfcpu")
+			require.Equal(t, blamesNode, strings.Contains(l.plan.Rollout.Message, "Repair or replace the node n00"), l.plan.Rollout.Message)
+			require.Equal(t, !blamesNode, strings.Contains(l.plan.Rollout.Message, "another template"), l.plan.Rollout.Message)
 			l.crashImages()
 			l.setNode("n00", corev1.ConditionTrue)
 			l.release("v3")

@@ -63,12 +63,13 @@ func (s *observed) isUnwellControl() bool {
 	return s.isUnwell(s.outdated)
 }
 
-// isDisturbed reports whether old pods witness an outage. One pod is not enough if there are more, because single pods fail all the
-// time. If no updated pod shares the outage within a deadline, it does not concern the update.
+// isDisturbed reports whether old pods witness an outage that concerns the update. One pod is not enough if there are more, because
+// single pods fail all the time. For the first deadline, the updated pods can still follow. After that, one must share the outage.
 func (a *advance) isDisturbed() bool {
 	nodes, since := &a.nodes.details, a.next.Disturbed
-	witnesses, concerns := nodes[isUnwellControl], since.IsZero() || a.in.Now.Before(since.Add(a.attempt.Rules.deadline()))
-	return areEnough(witnesses, nodes[isControl]) && witnesses >= min(nodes[isControl], 2) && (concerns || nodes[podSharesOutage] > 0)
+	canFollow := nodes[lacksUpdatedPod] < nodes[isCounted] && (since.IsZero() || a.in.Now.Before(since.Add(a.attempt.Rules.deadline())))
+	witnesses := nodes[isUnwellControl]
+	return areEnough(witnesses, nodes[isControl]) && witnesses >= min(nodes[isControl], 2) && (canFollow || nodes[podSharesOutage] > 0)
 }
 
 // hasJustFailed reports whether the template had worked, and the updated pod began to crash a moment ago. The kubelet needs
