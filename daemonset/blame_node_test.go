@@ -64,6 +64,15 @@ func TestAnotherCanaryIsChosenOnce(t *testing.T) {
 	}
 }
 
+func TestSickNodeIsNoOtherCanary(t *testing.T) {
+	l := newTimeline(t, 2, 1, production)
+	l.sicken("n01")
+	l.release("v2")
+	l.statusOn("n00", "ErrImagePull: "+noSpace, time.Hour)
+	l.run(2 * time.Minute)
+	require.True(t, l.rollback)
+}
+
 func TestCanaryThatFillsTheDiskCounts(t *testing.T) {
 	l := newTimeline(t, 3, 1, production)
 	l.release("v2")
@@ -108,7 +117,7 @@ func TestNodeOfTheLastFailureIsTheLastChoice(t *testing.T) {
 func TestPercentageRoundsUpIfTheFailurePointsAtTheNode(t *testing.T) {
 	for status, rollback := range map[string]bool{
 		"pending": false, "ErrImagePull: unauthorized": false, "CreateContainerError: " + noSpace: false,
-		"CreateContainerError: no such device": true, "unready": true, "crash": true,
+		"CreateContainerError: no such device": true, "ErrImagePull: no match for platform in manifest": true, "unready": true, "crash": true,
 	} {
 		l := newTimeline(t, 3, 1, production)
 		l.newPodsOn("n01", status)

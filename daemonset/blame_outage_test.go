@@ -42,7 +42,7 @@ func TestUpdateWaitsWhileOldPodsFailToo(t *testing.T) {
 					l.crashOn(func(string, string) bool { return true })
 					l.run(30 * time.Minute)
 					l.requirePhase("CanaryIncomplete", "Old pods have begun to fail", "kubectl dsplan abort")
-					require.Equal(t, rollout.SharedOutage, l.plan.Rollout.Reason)
+					require.Equal(t, rollout.CauseUnclear, l.plan.Rollout.Reason)
 					require.Equal(t, []string{"n00"}, l.nodesWith("v2"))
 					require.Empty(t, l.stalled)
 
@@ -64,7 +64,7 @@ func TestOldPodsCanFailAMomentAfterTheNewOne(t *testing.T) {
 		l.run(3 * time.Minute)
 		l.restart("n00")
 		l.restart("n00")
-		l.requirePhase("CanaryIncomplete", "waits a moment")
+		l.requirePhase("CanaryIncomplete", "The new pod crashes on n00. The update waits")
 		l.run(delay)
 		l.restart("n01", "n02")
 		l.run(30 * time.Minute)
@@ -152,4 +152,25 @@ func TestOutageOfTheZoneThatUpdatesLast(t *testing.T) {
 	l.runUntil(30)
 	l.cutOff(numberedNodes(30)[20:], 20*time.Minute)
 	l.requireUnattended("")
+}
+
+func TestNoNodeStartsWhileNewPodCanKeepItsNodeDown(t *testing.T) {
+	for down, rollback := range map[time.Duration]bool{4 * time.Minute: false, 6 * time.Minute: true} {
+		l := newTimeline(t, 10, 3, production)
+		l.release("v2")
+		l.runUntil(4)
+		l.run(20 * time.Second)
+		l.setNode("n01", corev1.ConditionFalse)
+		l.restart("n01")
+		l.restart("n01")
+		l.run(3 * time.Minute)
+		l.requirePhase(rollout.Updating, "The new pod crashes on n01")
+		require.Len(t, l.nodesWith("v2"), 4)
+		l.run(down - 3*time.Minute)
+		l.setNode("n01", corev1.ConditionTrue)
+		l.run(10 * time.Minute)
+		if require.Equal(t, rollback, l.rollback); !rollback {
+			l.requireUnattended("")
+		}
+	}
 }

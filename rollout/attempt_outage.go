@@ -90,6 +90,21 @@ func (t *Totals) waitsForWitnesses() bool {
 	return t.nodes.details[isControl] > 0 && t.nodes.details[hasJustFailed] > 0 && t.nodes.details[hasJustFailed] == t.nodes.failing()
 }
 
+// canKeepNodeDown reports whether the updated pod has errors, and the deadline of its NotReady node has not ended. Either can be
+// the cause of the other: the pod can be a network plugin.
+func (s *weighed) canKeepNodeDown() bool {
+	if s.evidence != nodeOutage || !s.seesOutages() || !s.reached || s.updated == nil || s.unreachable() || s.sharesOutage() {
+		return false
+	}
+	restarts, cannotStart := containerProblems(s.updated.Object)
+	return restarts > 1 || cannotStart
+}
+
+// isCauseUnclear reports whether no further node may start, until it is known whether the template is to blame.
+func (t *Totals) isCauseUnclear(a *Attempt) bool {
+	return len(a.Record.Failed) == 0 && a.onTrial() && (!a.Record.Disturbed.IsZero() || t.waitsForWitnesses() || t.nodes.details[canKeepNodeDown] > 0)
+}
+
 // loss describes a node that went down with a pod during the attempt, while the record has no outage at that time.
 type loss struct {
 	since     time.Time     // zero for all other nodes
@@ -119,10 +134,10 @@ func (s *observed) wentDownEarly() bool {
 	return s.outage != nil && s.updated != nil && s.ageAtOutage() < s.deadline()
 }
 
-// isOnTrial reports whether the node got its updated pod for the open stage, and is not known to have baked.
+// isOnTrial reports whether the node got its updated pod in the open stage, and is not known to have baked.
 func (s *observed) isOnTrial() bool {
 	r := &s.attempt.Record
-	return s.stage != nil && s.updated != nil && s.belongsTo(s.stage) && !UpdatedAt(s.updated.Object).Before(r.Opened) && !inSet(r.Baked, s.digest)
+	return s.stage != nil && s.updated != nil && !UpdatedAt(s.updated.Object).Before(r.Opened) && !inSet(r.Baked, s.digest)
 }
 
 // isProven reports whether the node went down after its updated pod had baked, and had run for two deadlines.

@@ -7,13 +7,13 @@ import (
 
 // This file contains the parts of Select for the limits that only an attempt sets.
 
-// stopIfFailed changes the pace if the revision is rejected, if too many nodes fail, or if old pods fail too.
+// stopIfFailed changes the pace if the revision is rejected, if too many nodes fail, or if the cause of a failure is unclear.
 func (t *Totals) stopIfFailed(a *Attempt) {
 	switch {
 	case a.isRejected():
 		t.pace = Pace{Partition: AllNodes, Reason: Rejected}
-	case len(a.Record.Failed) == 0 && (!a.Record.Disturbed.IsZero() || t.waitsForWitnesses()):
-		t.pace = t.pace.and(Pace{Partition: AllNodes, Reason: SharedOutage})
+	case t.isCauseUnclear(a):
+		t.pace = t.pace.and(Pace{Partition: AllNodes, Reason: CauseUnclear})
 	case a.Rules.MaxFailed == nil:
 	case !a.onTrial() && t.nodes.failing() >= a.Rules.MaxFailed.Pods:
 		t.pace.OnlyRepairs = TooManyFailed

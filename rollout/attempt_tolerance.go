@@ -45,7 +45,8 @@ func (s *observed) pointsAtNode() bool {
 // canTolerate reports whether Record.Tolerated can take all tolerable nodes. A canary must be the first, and needs another one.
 func (a *advance) canTolerate() bool {
 	r, added := &a.next, a.nodes.details[isTolerable]
-	if a.nodes.details[isTolerableCanary] > 0 && (len(r.Tolerated)+added > 1 || a.nodes.members()+a.nodes.spares() < 2) {
+	canaries := a.nodes.members() + a.nodes.spares() - a.nodes.details[isSickSpare]
+	if a.nodes.details[isTolerableCanary] > 0 && (len(r.Tolerated)+added > 1 || canaries < 2) {
 		return false
 	}
 	return added > 0 && len(r.Failed) == 0 && len(r.Tolerated)+added <= a.tolerance()

@@ -30,9 +30,9 @@ const (
 	Rejected Reason = "Rejected"
 	// StillBroken means that the daemon is broken on so many sick or tolerated nodes that the update cannot end.
 	StillBroken Reason = "StillBroken"
-	// SharedOutage means that many outdated pods have begun to fail, for example because a backend is down. The update waits until
-	// they work again, and judges the updated pods afterwards. If an updated pod begins to crash, it waits a moment for such an outage.
-	SharedOutage Reason = "SharedOutage"
+	// CauseUnclear means that the update waits until it is known whether the template causes a failure: old pods fail too, or can
+	// still follow, or the node of a crashing pod is NotReady.
+	CauseUnclear Reason = "CauseUnclear"
 	// GateClosed means that the node has a request, and its gate has not answered with the token. See RequestLabel.
 	GateClosed Reason = "GateClosed"
 	// PullFailed means that the node did not get the new images, so its outdated pod stays. See Method.PrePull.

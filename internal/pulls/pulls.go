@@ -68,11 +68,19 @@ func (e Error) IsAboutImage() bool {
 	if e.Reason != "ErrImagePull" && e.Reason != "ImagePullBackOff" {
 		return slices.Contains([]string{"InvalidImageName", "ErrImageNeverPull", "SignatureValidationFailed", "CreateContainerConfigError"}, e.Reason)
 	}
-	cause := strings.ToLower(e.Cause)
-	return cause == "" || slices.ContainsFunc([]string{
-		"not found", "manifest unknown", "name unknown", "does not exist", "no such image", "no match for platform", "no matching manifest",
-		"no image", "unauthorized", "authentication required", "access denied", "denied: ", "403 forbidden",
-	}, func(phrase string) bool { return strings.Contains(cause, phrase) })
+	return e.Cause == "" || LacksPlatform(e.Cause) || says(e.Cause, "not found", "manifest unknown", "name unknown", "does not exist", "no such image",
+		"unauthorized", "authentication required", "access denied", "denied: ", "403 forbidden")
+}
+
+// LacksPlatform reports whether the error of a pull says that the image is not built for the node.
+func LacksPlatform(message string) bool {
+	return says(message, "no match for platform", "no matching manifest", "no image")
+}
+
+// says reports whether a message contains one of the phrases, which are in lower case.
+func says(message string, phrases ...string) bool {
+	message = strings.ToLower(message)
+	return slices.ContainsFunc(phrases, func(phrase string) bool { return strings.Contains(message, phrase) })
 }
 
 // BlamesRegistry reports whether a pull has failed because of the network or the registry, and not because of the image. Each
@@ -84,9 +92,6 @@ func BlamesRegistry(w *corev1.ContainerStateWaiting) bool {
 	if w == nil || !slices.Contains([]string{"ErrImagePull", "ImagePullBackOff", "RegistryUnavailable"}, w.Reason) {
 		return false
 	}
-	message := strings.ToLower(w.Message)
-	return slices.ContainsFunc([]string{
-		"i/o timeout", "handshake timeout", "deadline exceeded", "connection reset", "connection refused", "unexpected eof", "pull qps exceeded",
-		"too many requests", "internal server error", "bad gateway", "service unavailable", "gateway time", "registry is unavailable",
-	}, func(phrase string) bool { return strings.Contains(message, phrase) })
+	return says(w.Message, "i/o timeout", "handshake timeout", "deadline exceeded", "connection reset", "connection refused", "unexpected eof",
+		"pull qps exceeded", "too many requests", "internal server error", "bad gateway", "service unavailable", "gateway time", "registry is unavailable")
 }
