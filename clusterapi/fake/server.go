@@ -202,19 +202,13 @@ func (s *store[T]) edit(stored T, change func(obj T)) T {
 func (s *store[T]) save(obj, stored T) T {
 	grace := obj.GetDeletionGracePeriodSeconds()
 	switch {
-	case !changesPodStatus(obj, stored) && equality.Semantic.DeepEqual(obj, stored):
+	case equality.Semantic.DeepEqual(obj, stored):
 		return stored
 	case obj.GetDeletionTimestamp() != nil && len(obj.GetFinalizers()) == 0 && (grace == nil || *grace == 0):
 		s.drop(stored)
 		return obj
 	}
 	return s.put(obj)
-}
-
-// changesPodStatus recognizes the most frequent write, without the slow comparison of the spec.
-func changesPodStatus(obj, stored any) bool {
-	pod, ok := obj.(*corev1.Pod)
-	return ok && !equality.Semantic.DeepEqual(&pod.Status, &stored.(*corev1.Pod).Status) //nolint:forcetypeassert // both have one type
 }
 
 func (s *store[T]) remove(key types.NamespacedName, options metav1.DeleteOptions) error {

@@ -23,11 +23,12 @@ type rule struct {
 	steered bool
 }
 
+// afterCanary is the rest of the policy for production, for its variants.
 const afterCanary = "bakeTime: 10m, skipDownNodes: true, maxFailed: {pods: 1, deadline: 5m, rollback: true}, tolerateFailed: 2%, keepSpec: true"
 
 var (
 	noPolicy    = rule{name: "none"}
-	recommended = rule{name: "policy", policy: "{canary: {nodes: 1}, " + afterCanary + "}"}
+	recommended = rule{name: "policy", policy: "production"}
 	steered     = rule{name: "steered", policy: recommended.policy, steered: true}
 	perPool     = rule{name: "per-pool", policy: "{canary: {nodes: 1, perLabel: " + poolLabel + "}, " + afterCanary + "}"}
 )

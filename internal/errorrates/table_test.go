@@ -1,7 +1,6 @@
 package errorrates_test
 
 import (
-	"maps"
 	"os"
 	"runtime/debug"
 	"slices"
@@ -9,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/daemonplan/daemonplan/internal/gen"
 )
 
 // cells returns the table, without the combinations that do not exist, such as a middle batch of two nodes.
@@ -23,6 +24,20 @@ func cells() (all []cell) {
 		}
 	}
 	return all
+}
+
+// thinned returns the cells that fit into a minute. Each scene of 10 and 60 nodes has only one program and method, in turn.
+func thinned(table []cell) (kept []cell) {
+	const variants = 4 // consecutive cells, which differ only in program and method
+	turn := map[int]int{}
+	for scene := range slices.Chunk(table, variants) {
+		if size := scene[0].size; size >= 10 {
+			turn[size]++
+			scene = scene[(turn[size]+size/60)%variants:][:1]
+		}
+		kept = append(kept, scene...)
+	}
+	return kept
 }
 
 func (c cell) inEachCluster() (all []cell) {
@@ -62,35 +77,41 @@ func (c cell) matches(line string) bool {
 	})
 }
 
-// TestMishaps plays each cell of the table. DAEMONPLAN_CELLS selects cells as a line of the golden file does, and logs a single one.
+// TestMishaps plays the table. DAEMONPLAN_CELLS selects cells as a line of the golden file does, and logs a single one.
 func TestMishaps(t *testing.T) {
 	defer debug.SetGCPercent(debug.SetGCPercent(800))
+	table, listed := cells(), lookAlikes(t)
+	if line := os.Getenv("DAEMONPLAN_CELLS"); line != "" {
+		table = slices.DeleteFunc(table, func(c cell) bool { return !c.matches(line) })
+		require.NotEmpty(t, table, "no cell matches DAEMONPLAN_CELLS")
+	} else if gen.Seeds(0, 1) == 0 {
+		table = thinned(table)
+	}
+	wrong := 0
+	for _, c := range table {
+		switch fault, isListed := c.play(t, len(table) == 1), slices.ContainsFunc(listed, c.matches); {
+		case fault != "" && isListed:
+			wrong++
+		case fault != "":
+			t.Errorf("%s: %s", c, fault)
+		case isListed:
+			t.Errorf("%s is right; remove it from %s", c, lookAlikesFile)
+		}
+	}
+	t.Logf("%d of %d cells are look-alikes", wrong, len(table))
+}
+
+// TestLookAlikes shows that prePull never ends worse, because TestMishaps allows exactly the listed cells to be wrong.
+func TestLookAlikes(t *testing.T) {
 	table, listed := cells(), lookAlikes(t)
 	for _, line := range listed {
 		require.True(t, slices.ContainsFunc(table, func(c cell) bool { return c.matches(line) }), "no cell matches %s", line)
 	}
-	if line := os.Getenv("DAEMONPLAN_CELLS"); line != "" {
-		table = slices.DeleteFunc(table, func(c cell) bool { return !c.matches(line) })
-		require.NotEmpty(t, table, "no cell matches DAEMONPLAN_CELLS")
-	}
-	faults, counts := map[cell]string{}, map[string]int{}
 	for _, c := range table {
-		fault := c.play(t, len(table) == 1)
-		if faults[c] = fault; fault != "" {
-			counts[c.release]++
+		if slices.ContainsFunc(listed, c.matches) {
+			require.NotEqual(t, wrongRelease, c.release, "an abort always holds")
+			c.prePull = false
+			require.True(t, slices.ContainsFunc(listed, c.matches), "%s is right, but not with prePull", c)
 		}
-		plain := c
-		plain.prePull = false
-		switch plainFault, played := faults[plain]; {
-		case fault != "" && played && plainFault == "":
-			t.Errorf("%s: %s, but only with prePull", c, fault)
-		case fault != "" && !slices.ContainsFunc(listed, c.matches):
-			t.Errorf("%s: %s", c, fault)
-		case fault == "" && slices.ContainsFunc(listed, c.matches):
-			t.Errorf("%s is right; remove it from %s", c, lookAlikesFile)
-		}
-	}
-	for _, release := range slices.Sorted(maps.Keys(counts)) {
-		t.Logf("%s: %d of %d cells are wrong", release, counts[release], len(table))
 	}
 }
