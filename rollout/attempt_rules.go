@@ -22,7 +22,7 @@ type Rules struct {
 	Method    Method
 	// Tolerate leaves out sick nodes, and this number of other failing nodes. A percentage is of the nodes on which the update works,
 	// or of a fifth of all nodes if that is more. It never exceeds that share of all nodes. The share is rounded down, unless the
-	// failing nodes only lack their images, or are new or down among at least 20 nodes. If Tolerate is nil, the update waits for all these nodes.
+	// failures point at their nodes, or these are new or down among at least 20 nodes. If Tolerate is nil, the update waits for all these nodes.
 	Tolerate *intstr.IntOrString
 
 	Analysis       bool // a stage passes only if the pods of its members have PassedLabel

@@ -51,8 +51,8 @@ func (s scenario) measure(tb testing.TB, first, seeds uint64) tally {
 // BenchmarkErrorRates compares the recommended policy with an update without a policy.
 func BenchmarkErrorRates(b *testing.B) { benchmark(b, releases, noPolicy, recommended) }
 
-// BenchmarkVariants measures the recommended policy with steering, and with one canary in each pool.
-func BenchmarkVariants(b *testing.B) { benchmark(b, releases, steered, perPool) }
+// BenchmarkVariants measures the recommended policy with steering, with one canary in each pool, and with tolerateFailed: 1.
+func BenchmarkVariants(b *testing.B) { benchmark(b, releases, steered, perPool, tolerant) }
 
 // BenchmarkDisguised measures what the excuses of the recommended policy cost.
 func BenchmarkDisguised(b *testing.B) { benchmark(b, disguised, recommended) }

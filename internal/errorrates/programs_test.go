@@ -1,6 +1,8 @@
 package errorrates_test
 
 import (
+	"strings"
+
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -30,6 +32,7 @@ var (
 	noPolicy    = rule{name: "none"}
 	recommended = rule{name: "policy", policy: "production"}
 	steered     = rule{name: "steered", policy: recommended.policy, steered: true}
+	tolerant    = rule{name: "tolerate-one", policy: "{canary: {nodes: 1}, " + strings.Replace(afterCanary, "2%", "1", 1) + "}"}
 	perPool     = rule{name: "per-pool", policy: "{canary: {nodes: 1, perLabel: " + poolLabel + "}, " + afterCanary + "}"}
 )
 

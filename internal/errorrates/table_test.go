@@ -33,7 +33,7 @@ func thinned(table []cell) (kept []cell) {
 	for scene := range slices.Chunk(table, variants) {
 		if size := scene[0].size; size >= 10 {
 			turn[size]++
-			scene = scene[(turn[size]+size/60)%variants:][:1]
+			scene = scene[(turn[size]+size/60)%variants:][:1] // the two sizes get different variants
 		}
 		kept = append(kept, scene...)
 	}

@@ -11,14 +11,13 @@
 //     Restarts count however old they are.
 //   - An updated pod that cannot start is broken only after one minute, or after the deadline if that is shorter. It gets the whole
 //     deadline if the error of a pull names the network or the registry.
-//   - An updated pod gets a new deadline when its node shuts down, goes down, boots or joins. Container errors on a node with
-//     Ready=False count at once if the pod lost its readiness first, because the pod can be the network plugin.
+//   - An updated pod gets a new deadline when its node shuts down, goes down, boots or joins.
 //   - A node is reached if it has an updated pod. A node without a pod is reached if it should run one, or was chosen as a canary.
 //     Taints do not matter. A node is not reached if it has been down since before the attempt, or went down with its untouched
-//     old pod. Reached nodes count for every limit and percentage.
+//     old pod, or with a pod that came before its turn and never ran. Reached nodes count for every limit and percentage.
 //   - A reached node fails if its updated pod is broken, or if it has such a pod and has been down for a deadline. A failed verdict
 //     also makes a node fail. So does a lasting error about the image in a pull pod, until a stage has passed. With maxFailed, a pod
-//     with n restarts, at least two, fails until it has been ready for n deadlines.
+//     with n restarts, at least two, fails until it has been ready for n deadlines. No node fails because of an outage that others share.
 //
 // # Sick nodes
 //
