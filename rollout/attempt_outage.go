@@ -49,14 +49,15 @@ func (s *observed) isControl() bool {
 	return s.seesOutages() && s.onTrial && s.works() && s.isUntouched() && s.hasStableHash(s.outdated) && !s.wasSick()
 }
 
-// isUnwellControl reports whether such a pod has become unwell during the attempt. Neither its start nor that of its node counts.
+// isUnwellControl reports whether such a pod has become unwell. Neither its start nor that of its node counts, nor a sickness that
+// is older than the attempt.
 func (s *observed) isUnwellControl() bool {
 	if !s.isControl() {
 		return false
 	}
 	r, pod := &s.attempt.Record, s.outdated.Object
 	started := kube.Later(UpdatedAt(pod), s.readyChanged()).Add(outageSpread)
-	if !ReadyChanged(pod).After(kube.Later(started, kube.Later(r.Started, r.Recovered))) {
+	if since := ReadyChanged(pod); !since.After(kube.Later(started, r.Recovered)) || s.sick && !since.After(r.Started) {
 		return false
 	}
 	s.hasCome(r.Disturbed.Add(s.deadline())) // see isDisturbed

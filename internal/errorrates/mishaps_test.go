@@ -41,6 +41,7 @@ var mishaps = []mishap{
 
 	{"backend", medium, false, onAll((*node).loseBackend)},
 	{"backend-blip", 2 * time.Minute, false, onAll((*node).restartTwice)},
+	{"backend-probe", medium, false, onAll((*node).failProbe)},
 	{"registry", 4 * time.Minute, false, onAll(obstruct(obstacles{pullError: registryDown}))},
 	{"all-replaced", 3 * time.Minute, false, onAll(func(n *node) func() { n.addSuccessor(); return n.remove })},
 	{"scale-to-zero", medium, false, onAll(func(n *node) func() { n.remove(); return n.addSuccessor })},
@@ -133,6 +134,15 @@ func (n *node) loseBackend() func() {
 		n.crash()
 	})
 	return func() { n.roughUntil = 0 }
+}
+
+func (n *node) failProbe() func() {
+	set := func(fails bool) {
+		n.failsProbe = fails
+		n.directKubelet()
+	}
+	n.after(n.dice.between(0, 30*time.Second), func() { set(true) })
+	return func() { set(false) }
 }
 
 // edit changes the DaemonSet at the beginning, and at the end unless that function is nil.

@@ -47,6 +47,7 @@ type node struct {
 	sick, latent bool          // see profile
 	full         bool          // on such a node, pods stay Pending instead of crashing
 	roughUntil   time.Duration // the daemon crashes until then, because something that it needs is late after a boot
+	failsProbe   bool          // the daemon runs, but is not ready
 	unlucky      bool          // see fewNodes
 	harmed       bool
 }
@@ -112,7 +113,7 @@ func (n *node) daemonOutcome() fake.Outcome {
 	case d == nil:
 	case d.blocked, d.hindered:
 		return fake.NeverStarts
-	case d.crashed, n.hasProbe && n.crashesAtOnce():
+	case d.crashed, n.failsProbe, n.hasProbe && n.crashesAtOnce():
 		return fake.NeverReady
 	}
 	return fake.Runs
