@@ -71,7 +71,7 @@ func (s *simulation) setPassed(stages int) {
 // hasEvidence reports whether no node fails, and enough members have baked in each pool.
 func (s *simulation) hasEvidence(stage *rollout.Stage) bool {
 	c := &s.census
-	if c.all[isFailing]+c.all[isAwaitedMember] > 0 || c.all[isBakedMember] < toInt(s.attempt.passed == 0) {
+	if c.all[isFailing]+c.all[isAwaitedMember] > 0 || !s.attempt.Record.Disturbed.IsZero() || c.all[isBakedMember] < toInt(s.attempt.passed == 0) {
 		return false
 	}
 	return !slices.ContainsFunc(slices.Sorted(maps.Keys(c.pools)), func(id string) bool {
