@@ -3,6 +3,7 @@
 // Each seed runs a clusterapi.Driver, as a controller or for steering, in a cluster with faults and a restless user. A checker
 // compares every write and every status with the nodes and pods. It shares no code with the policies, and never parses the record.
 // It decides by itself which nodes are sick, and checks the reason of each node that the status names.
+// It decides when an outage of nodes or of old pods can explain a failure, and when the update must wait for one.
 // It also keeps its own list of rejected revisions, while the user aborts and retries, and a deploy tool erases the orders.
 //
 // TestMethods has the same cluster, user and checker. It adds steps, analysis, pre-pull, gates, updates in place and cordoned nodes.

@@ -47,7 +47,7 @@ func (c *cluster) disturb() {
 	case x < 28 && c.custom:
 		c.changeNode(n, func(n *node) { n.held = true })
 	case x < 45:
-		c.changeNode(n, func(n *node) { n.fault, n.taint, n.held = up, "", false })
+		c.changeNode(n, func(n *node) { n.fault, n.full, n.taint, n.held = up, false, "", false })
 	case x < 47:
 		for _, p := range c.podsOn(n.name) {
 			p.hangs = true
@@ -58,6 +58,10 @@ func (c *cluster) disturb() {
 		for _, o := range filter(c.nodes, func(o *node) bool { return o.zone == n.zone }) {
 			o.fault = unreachable
 		}
+	case x == 60, x == 61: // a service that all pods need is down
+		c.backendDownUntil, c.backendCrashes = c.now+pick(c.dice, 1, 2, 4, 8)*minute, c.chance(50)
+	case x == 62:
+		n.full = true
 	case x >= 97 || isSick && (n.defect == "" || c.chance(20)): // a spot node ends, or an autoscaler removes a node
 		c.remove(n)
 	}
@@ -98,7 +102,7 @@ func (c *cluster) stateOf(n *node) int {
 	state := n.fault
 	for _, p := range c.podsOn(n.name) {
 		ran := p.runs
-		p.runs = ran || n.fault == up && c.now >= p.lagsUntil && c.fetch(n, p.template) == pulled
+		p.runs = ran || n.fault == up && !n.full && c.now >= p.lagsUntil && c.fetch(n, p.template) == pulled
 		switch b := p.template.behavior; {
 		case !p.runs || n.slow && !ran:
 		case b == good || b == wrecksNode:
@@ -120,7 +124,8 @@ func (c *cluster) runPod(old *pod, n *node) {
 	if c.saw("a dead container that looks ready", c.now < p.lagsUntil && n.state == up) {
 		return
 	}
-	p.cannotPull = !p.runs && n.fault == up && c.fetch(n, p.template) > pulling
+	p.diskFull = !p.runs && n.fault == up && n.full
+	p.cannotPull = p.diskFull || !p.runs && n.fault == up && c.fetch(n, p.template) > pulling
 	p.ready = p.runs && c.now >= p.unreadyUntil && b != neverReady && (b != failsOnOldNodes || n.created > 0) &&
 		(n.state == up || c.staysReady && (n.state == notReady || old.ready && n.since == c.now))
 	if n.defect == neverReady || b == flaps && (c.now-p.created)/minute%3 == 0 && c.chance(85) { // two pods must not take turns for ever
@@ -129,12 +134,18 @@ func (c *cluster) runPod(old *pod, n *node) {
 	if p.ready && (b == crashes || n.defect == crashes) && c.chance(35) {
 		p.ready, p.restarts = false, p.restarts+1
 	}
+	if p.ready && c.saw("a backend outage", c.now < c.backendDownUntil) {
+		if p.ready = false; c.backendCrashes {
+			p.restarts++
+		}
+	}
 	if p.ready != old.ready {
 		p.since = c.now
 	}
 	if c.methods {
 		c.runContainer(old, &p, n)
 	}
+	p.running = p.runs
 	if p != *old {
 		c.putPod(old, p)
 	}
