@@ -35,8 +35,9 @@ func (s *observed) sharesOutage() bool {
 }
 
 // isJudgedLater reports whether the updated pod of a working node cannot fail now, because old pods witness an outage.
+// A pod that has never run has another symptom.
 func (s *observed) isJudgedLater() bool {
-	return s.works() && s.updated != nil && !s.attempt.Record.Disturbed.IsZero()
+	return !s.attempt.Record.Disturbed.IsZero() && s.works() && s.updated != nil && hasRun(s.updated.Object)
 }
 
 // isUnwell reports whether a pod is not ready, or was not ready within the last deadline.
@@ -44,9 +45,10 @@ func (s *observed) isUnwell(p *Pod) bool {
 	return p.Health == NotReady || !s.hasCome(ReadyChanged(p.Object).Add(s.deadline()))
 }
 
-// isControl reports whether the node has a pod of the stable revision that is expected to work.
+// isControl reports whether the node has a pod of the stable revision that is expected to work. Only a record can tell.
 func (s *observed) isControl() bool {
-	return s.seesOutages() && s.onTrial && s.works() && s.isUntouched() && s.hasStableHash(s.outdated) && !s.wasSick()
+	compares := s.seesOutages() && s.onTrial && !s.attempt.Record.Started.IsZero()
+	return compares && s.works() && s.isUntouched() && s.hasStableHash(s.outdated) && !s.wasSick()
 }
 
 // isUnwellControl reports whether such a pod has become unwell. Neither its start nor that of its node counts, nor a sickness that
@@ -65,10 +67,11 @@ func (s *observed) isUnwellControl() bool {
 }
 
 // isDisturbed reports whether old pods witness an outage that concerns the update. One pod is not enough if there are more, because
-// single pods fail all the time. For the first deadline, the updated pods can still follow. After that, one must share the outage.
+// single pods fail all the time. For the first deadline, the updated pods can still follow. After that, and soon after another
+// outage, one must share it. Otherwise old pods that flap would block their own fix.
 func (a *advance) isDisturbed() bool {
-	nodes, since := &a.nodes.details, a.next.Disturbed
-	canFollow := nodes[lacksUpdatedPod] < nodes[isCounted] && (since.IsZero() || a.in.Now.Before(since.Add(a.attempt.Rules.deadline())))
+	r, nodes, deadlineAgo := &a.next, &a.nodes.details, a.in.Now.Add(-a.attempt.Rules.deadline())
+	canFollow := nodes[lacksUpdatedPod] < nodes[isCounted] && (r.Disturbed.After(deadlineAgo) || r.Disturbed.IsZero() && !r.Recovered.After(deadlineAgo))
 	witnesses := nodes[isUnwellControl]
 	return areEnough(witnesses, nodes[isControl]) && witnesses >= min(nodes[isControl], 2) && (canFollow || nodes[podSharesOutage] > 0)
 }

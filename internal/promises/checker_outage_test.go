@@ -158,15 +158,15 @@ func (k *checker) canAwaitWitnesses() bool {
 }
 
 // saysOutage reports whether the status says that the update waits for old pods.
-func (k *checker) saysOutage() bool { return k.account.Reason == "SharedOutage" }
+func (k *checker) saysOutage() bool { return k.account.Reason == "CauseUnclear" }
 
 // checkOutage checks that the update waits only as long as pods give it a cause, and that nothing moves on meanwhile.
 func (k *checker) checkOutage() {
-	if !k.saw("SharedOutage", k.saysOutage()) {
+	if !k.saw("CauseUnclear", k.saysOutage()) {
 		return
 	}
 	k.waitedForPods = k.waitedForPods || k.disturbance.isPossible
-	k.check(k.disturbance.isPossible || k.saw("a wait for witnesses", k.canAwaitWitnesses()), "8: SharedOutage although the old pods work")
+	k.check(k.disturbance.isPossible || k.saw("a wait for witnesses", k.canAwaitWitnesses()), "8: CauseUnclear although the old pods work")
 	k.check(!k.account.WayBack, "3: a revision is stable during a shared outage")
 	k.check(k.account.Undone != k.revision.Hash || k.isRejected, "6: a rollback during a shared outage")
 	k.check(!k.noRecord || !k.disturbance.isPossible || count(k.disturbance.witnesses, k.isRecent) > 0 ||

@@ -32,7 +32,7 @@ var methodCases = []string{
 	"a named obstacle", "a named refusal", "an undo without a pull", "a denied patch", "a patch of a pod without a generation",
 	"a replaced pod with a startup probe", "a cordoned node in the budget", "a broken pod on a held node",
 	"an added node", "a pod of a removed node", "a later stage passes", "a stage with several pools passes", "a stable pod", "a return",
-	"SharedOutage", "a tolerated canary without its image", "a tolerated bad image",
+	"CauseUnclear", "a tolerated canary without its image", "a tolerated bad image",
 }
 
 func TestMethods(t *testing.T) {
