@@ -64,7 +64,7 @@ func TestOldPodsCanFailAMomentAfterTheNewOne(t *testing.T) {
 		l.run(3 * time.Minute)
 		l.restart("n00")
 		l.restart("n00")
-		l.requirePhase("CanaryIncomplete", "The new pod crashes on n00. The update waits")
+		l.requirePhase("CanaryIncomplete", "A new pod has begun to fail")
 		l.run(delay)
 		l.restart("n01", "n02")
 		l.run(30 * time.Minute)
@@ -164,7 +164,7 @@ func TestNoNodeStartsWhileNewPodCanKeepItsNodeDown(t *testing.T) {
 		l.restart("n01")
 		l.restart("n01")
 		l.run(3 * time.Minute)
-		l.requirePhase(rollout.Updating, "The new pod crashes on n01")
+		l.requirePhase(rollout.Updating, "A new pod has begun to fail")
 		require.Len(t, l.nodesWith("v2"), 4)
 		l.run(down - 3*time.Minute)
 		l.setNode("n01", corev1.ConditionTrue)
@@ -173,4 +173,47 @@ func TestNoNodeStartsWhileNewPodCanKeepItsNodeDown(t *testing.T) {
 			l.requireUnattended("")
 		}
 	}
+}
+
+func TestCrashingPodGetsNoDeadlineForEachFlapOfItsNode(t *testing.T) {
+	l := newTimeline(t, 3, 1, production)
+	l.release("v2")
+	l.run(2 * time.Minute)
+	l.setNode("n00", corev1.ConditionFalse)
+	l.statusOn("n00", "crash", time.Hour)
+	for range 4 {
+		l.run(time.Minute)
+		l.setNode("n00", corev1.ConditionTrue)
+		l.run(time.Minute)
+		l.setNode("n00", corev1.ConditionFalse)
+	}
+	require.True(t, l.rollback)
+}
+
+func TestRevisionIsNotStableWhileItsNodesShareAnOutage(t *testing.T) {
+	l := newTimeline(t, 20, 10, production)
+	l.release("v2")
+	l.runUntil(20)
+	for _, node := range []string{"n00", "n01", "n19"} {
+		l.setNode(node, corev1.ConditionUnknown)
+	}
+	l.run(30 * time.Minute)
+	require.Empty(t, l.stalled)
+	require.NotEqual(t, l.plan.Revision.Hash, l.plan.Rollout.Stable)
+}
+
+func TestOutageExcusesNoPodThatNeverRan(t *testing.T) {
+	l := newTimeline(t, 3, 1, production)
+	l.release("v2")
+	l.status = func(p *corev1.Pod) string {
+		if p.Spec.Containers[0].Image == "v2" {
+			return "ErrImagePull: not found"
+		}
+		return "ready"
+	}
+	l.run(40 * time.Second)
+	l.restart("n01", "n02")
+	require.Equal(t, rollout.CauseUnclear, l.plan.Rollout.Reason)
+	l.run(time.Minute)
+	require.True(t, l.rollback)
 }

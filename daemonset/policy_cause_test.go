@@ -47,7 +47,7 @@ func TestRejectionNamesItsCause(t *testing.T) {
 				require.Contains(t, message, tt.want)
 			}
 			blamesNode := strings.Contains(tt.want, "DiskPressure") || strings.Contains(tt.want, "OutOfcpu")
-			require.Equal(t, blamesNode, strings.Contains(l.plan.Rollout.Message, "Repair or replace the node n00"), l.plan.Rollout.Message)
+			require.Equal(t, blamesNode, strings.Contains(l.plan.Rollout.Message, "other resources on n00"), l.plan.Rollout.Message)
 			require.Equal(t, !blamesNode, strings.Contains(l.plan.Rollout.Message, "another template"), l.plan.Rollout.Message)
 			l.crashImages()
 			l.setNode("n00", corev1.ConditionTrue)

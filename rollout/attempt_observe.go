@@ -213,7 +213,7 @@ func (s *observed) tolerates() bool { return s.attempt.Rules.Tolerate != nil }
 func (s *observed) deadline() time.Duration { return s.attempt.Rules.deadline() }
 
 // hasCome reports whether a time is not in the future. Otherwise it notes that the node must be evaluated again then.
-// Rules never compare with now in another way.
+// Rules for one node never compare with now in another way.
 func (s *observed) hasCome(t time.Time) bool {
 	if t.After(s.now) {
 		s.recheck = kube.Earlier(s.recheck, t)

@@ -1,9 +1,7 @@
 package rollout
 
 import (
-	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/daemonplan/daemonplan/internal/kube"
@@ -24,19 +22,19 @@ func areEnough(witnesses, nodes int) bool { return witnesses > 0 && 10*witnesses
 // seesOutages reports whether an outage can change a result.
 func (s *observed) seesOutages() bool { return s.tolerates() || s.attempt.Rules.MaxFailed != nil }
 
-// sharesOutage reports whether the node or its updated pod has the symptom of an outage, and got it at the same time.
+// sharesOutage reports whether the node went down in an outage, or its updated pod is unwell while Record.Disturbed is set.
 func (s *observed) sharesOutage() bool {
 	if s.outage == nil {
-		return s.isJudgedLater() && !s.wasSick() && s.isUnwell(s.updated)
+		return s.isEvaluatedLater() && !s.wasSick() && s.isUnwell(s.updated)
 	}
 	return slices.ContainsFunc(s.attempt.Record.Outages, func(at time.Time) bool {
 		return s.outage.LastTransitionTime.Sub(at).Abs() <= outageSpread
 	})
 }
 
-// isJudgedLater reports whether the updated pod of a working node cannot fail now, because old pods witness an outage.
+// isEvaluatedLater reports whether the updated pod of a working node cannot fail now, because old pods witness an outage.
 // A pod that has never run has another symptom.
-func (s *observed) isJudgedLater() bool {
+func (s *observed) isEvaluatedLater() bool {
 	return !s.attempt.Record.Disturbed.IsZero() && s.works() && s.updated != nil && hasRun(s.updated.Object)
 }
 
@@ -45,16 +43,16 @@ func (s *observed) isUnwell(p *Pod) bool {
 	return p.Health == NotReady || !s.hasCome(ReadyChanged(p.Object).Add(s.deadline()))
 }
 
-// isControl reports whether the node has a pod of the stable revision that is expected to work. Only a record can tell.
-func (s *observed) isControl() bool {
+// canWitness reports whether the node has a pod of the stable revision that is expected to work. Only a record can tell.
+func (s *observed) canWitness() bool {
 	compares := s.seesOutages() && s.onTrial && !s.attempt.Record.Started.IsZero()
 	return compares && s.works() && s.isUntouched() && s.hasStableHash(s.outdated) && !s.wasSick()
 }
 
-// isUnwellControl reports whether such a pod has become unwell. Neither its start nor that of its node counts, nor a sickness that
+// isWitness reports whether such a pod has become unwell. Neither its start nor that of its node counts, nor a sickness that
 // is older than the attempt.
-func (s *observed) isUnwellControl() bool {
-	if !s.isControl() {
+func (s *observed) isWitness() bool {
+	if !s.canWitness() {
 		return false
 	}
 	r, pod := &s.attempt.Record, s.outdated.Object
@@ -72,8 +70,8 @@ func (s *observed) isUnwellControl() bool {
 func (a *advance) isDisturbed() bool {
 	r, nodes, deadlineAgo := &a.next, &a.nodes.details, a.in.Now.Add(-a.attempt.Rules.deadline())
 	canFollow := nodes[lacksUpdatedPod] < nodes[isCounted] && (r.Disturbed.After(deadlineAgo) || r.Disturbed.IsZero() && !r.Recovered.After(deadlineAgo))
-	witnesses := nodes[isUnwellControl]
-	return areEnough(witnesses, nodes[isControl]) && witnesses >= min(nodes[isControl], 2) && (canFollow || nodes[podSharesOutage] > 0)
+	witnesses := nodes[isWitness]
+	return areEnough(witnesses, nodes[canWitness]) && witnesses >= min(nodes[canWitness], 2) && (canFollow || nodes[podSharesOutage] > 0)
 }
 
 // hasJustFailed reports whether the template had worked, and the updated pod began to crash a moment ago. The kubelet needs
@@ -91,7 +89,7 @@ func (s *weighed) hasJustFailed() bool {
 
 // waitsForWitnesses reports whether all failures are so new that old pods can still follow.
 func (t *Totals) waitsForWitnesses() bool {
-	return t.nodes.details[isControl] > 0 && t.nodes.details[hasJustFailed] > 0 && t.nodes.details[hasJustFailed] == t.nodes.failing()
+	return t.nodes.details[canWitness] > 0 && t.nodes.details[hasJustFailed] > 0 && t.nodes.details[hasJustFailed] == t.nodes.failing()
 }
 
 // canKeepNodeDown reports whether the updated pod has errors, and the deadline of its NotReady node has not ended. Either can be
@@ -111,18 +109,17 @@ func (t *Totals) isCauseUnclear(a *Attempt) bool {
 
 // loss describes a node that went down with a pod during the attempt, while the record has no outage at that time.
 type loss struct {
-	since     time.Time     // zero for all other nodes
-	untouched bool          // the node has only its outdated pod
-	proven    bool          // see observed.isProven
-	onTrial   bool          // see observed.isOnTrial
-	age       time.Duration // of the newest pod, when the node went down
+	since   time.Time     // zero for all other nodes
+	late    bool          // see observed.wentDownLate
+	unbaked bool          // see observed.isUnbaked
+	age     time.Duration // of the newest pod, when the node went down
 }
 
 func (s *observed) findLoss() loss {
 	if s.outage == nil || !s.seesOutages() || len(s.Pods) == 0 || s.downBefore() || s.sharesOutage() || s.ageAtOutage() < 0 {
 		return loss{}
 	}
-	return loss{s.outage.LastTransitionTime.Time, s.isUntouched(), s.isProven(), s.isOnTrial(), s.ageAtOutage()}
+	return loss{s.outage.LastTransitionTime.Time, s.wentDownLate(), s.isUnbaked(), s.ageAtOutage()}
 }
 
 // ageAtOutage returns how long the newest pod had existed when the node went down. It is zero if all pods terminate.
@@ -138,15 +135,15 @@ func (s *observed) wentDownEarly() bool {
 	return s.outage != nil && s.updated != nil && s.ageAtOutage() < s.deadline()
 }
 
-// isOnTrial reports whether the node got its updated pod in the open stage, and is not known to have baked.
-func (s *observed) isOnTrial() bool {
+// isUnbaked reports whether the node got its updated pod in the open stage, and is not known to have baked.
+func (s *observed) isUnbaked() bool {
 	r := &s.attempt.Record
 	return s.stage != nil && s.updated != nil && !UpdatedAt(s.updated.Object).Before(r.Opened) && !inSet(r.Baked, s.digest)
 }
 
-// isProven reports whether the node went down after its updated pod had baked, and had run for two deadlines.
-func (s *observed) isProven() bool {
-	return s.outage != nil && s.updated != nil && s.ageAtOutage()/2 >= s.deadline() && !s.isOnTrial()
+// wentDownLate reports whether the node went down after its updated pod had run for two deadlines, and needed no more bake time.
+func (s *observed) wentDownLate() bool {
+	return s.outage != nil && s.updated != nil && s.ageAtOutage()/2 >= s.deadline() && !s.isUnbaked()
 }
 
 // newOutages returns when enough nodes went down together, oldest first.
@@ -155,9 +152,7 @@ func (a *advance) newOutages() (times []time.Time) {
 		return nil
 	}
 	nodes := a.with(func(n *answers) bool { return n.details[isNewLoss] })
-	slices.SortFunc(nodes, func(x, y *policyResult) int {
-		return cmp.Or(x.loss.since.Compare(y.loss.since), strings.Compare(x.name, y.name))
-	})
+	slices.SortFunc(nodes, func(x, y *policyResult) int { return x.loss.since.Compare(y.loss.since) })
 	for i, end := 0, 0; i < len(nodes); i++ {
 		at, last := recordTime(nodes[i].loss.since), end
 		for end < len(nodes) && nodes[end].loss.since.Sub(at) <= outageSpread {
@@ -171,7 +166,7 @@ func (a *advance) newOutages() (times []time.Time) {
 }
 
 // witnessOutage reports whether nodes that went down together have enough witnesses. Untouched nodes become rare, so updated ones
-// count too. A template takes its nodes down at the same age, so such a node must be proven, or differ in age from most others.
+// count too. A template takes its nodes down at the same age, so such a node must have gone down late, or differ in age from most others.
 func (a *advance) witnessOutage(nodes []*policyResult) bool {
 	ages, untouched, witnesses := make([]time.Duration, len(nodes)), 0, 0
 	for i, n := range nodes {
@@ -179,8 +174,8 @@ func (a *advance) witnessOutage(nodes []*policyResult) bool {
 	}
 	slices.Sort(ages)
 	for _, n := range nodes {
-		differs := !n.loss.onTrial && (n.loss.age-ages[(len(ages)-1)/2]).Abs() > outageSpread
-		untouched, witnesses = untouched+toInt(n.loss.untouched), witnesses+toInt(n.loss.untouched || n.loss.proven || differs)
+		differs := !n.loss.unbaked && (n.loss.age-ages[(len(ages)-1)/2]).Abs() > outageSpread
+		untouched, witnesses = untouched+toInt(n.details[isUntouched]), witnesses+toInt(n.details[isUntouched] || n.loss.late || differs)
 	}
 	return areEnough(untouched, a.nodes.details[isUntouched]) || areEnough(witnesses, a.nodes.details[isCounted])
 }

@@ -29,20 +29,21 @@ func (s *weighed) isTolerable() bool {
 	case !s.evidence.isAgainst() && !s.isOverdue():
 		return false
 	}
-	return !s.isFirstCanary() || s.isProven() || s.hasNodeProblem() && !hasRun(s.updated.Object)
+	return !s.isFirstCanary() || s.wentDownLate() || s.hasNodeProblem()
 }
 
-// hasNodeProblem reports whether the kubelet names the node as the reason why the updated pod does not run.
+// hasNodeProblem reports whether the kubelet names the node as the reason why the updated pod has never run.
 func (s *observed) hasNodeProblem() bool {
-	return s.updated != nil && kube.NodeProblem(s.updated.Object) != ""
+	return s.updated != nil && !hasRun(s.updated.Object) && kube.NodeProblem(s.updated.Object) != ""
 }
 
 // pointsAtNode reports whether the failure of the node is more likely its own fault than that of the template.
 func (s *observed) pointsAtNode() bool {
-	return s.isUntouched() || s.isProven() || s.hasNodeProblem() || s.works() && s.updated != nil && isStillFetching(s.updated.Object)
+	return s.isUntouched() || s.wentDownLate() || s.hasNodeProblem() || s.works() && s.updated != nil && waitsToStart(s.updated.Object)
 }
 
-// canTolerate reports whether Record.Tolerated can take all tolerable nodes. A canary must be the first, and needs another one.
+// canTolerate reports whether Record.Tolerated can take all tolerable nodes. It takes a canary only if it has no other
+// node, and another canary is available.
 func (a *advance) canTolerate() bool {
 	r, added := &a.next, a.nodes.details[isTolerable]
 	canaries := a.nodes.members() + a.nodes.spares() - a.nodes.details[isSickSpare]
@@ -69,5 +70,5 @@ func (a *advance) tolerance() int {
 func (a *advance) roundsUp() bool {
 	const manyNodes = 20
 	nodes := &a.nodes.details
-	return nodes[isTolerable] > 0 && nodes[lostDaemon] == 0 && (nodes[lostPod] == 0 || nodes[isCounted] >= manyNodes)
+	return nodes[isTolerable] > 0 && nodes[lostDaemon] == 0 && (nodes[pointsAtTemplate] == 0 || nodes[isCounted] >= manyNodes)
 }

@@ -62,9 +62,9 @@ func hasRun(pod *corev1.Pod) bool {
 	})
 }
 
-// isStillFetching reports whether the pod waits for its node, volumes, network or images, so that no container could be tried.
+// waitsToStart reports whether the pod waits for its node, volumes, network or images, so that no container could be tried.
 // It is false if the image does not exist for the platform of the node.
-func isStillFetching(pod *corev1.Pod) bool {
+func waitsToStart(pod *corev1.Pod) bool {
 	cannotStart := func(c corev1.ContainerStatus) bool {
 		return kube.WaitOf(&c) == kube.CannotStart || kube.WaitOf(&c) == kube.CannotPull && pulls.LacksPlatform(c.State.Waiting.Message)
 	}

@@ -70,7 +70,7 @@ func AbortRevision(s daemonset.Snapshot, expected string) (Change, error) {
 // An unknown policy and a misspelled "production" count as keepSpec for the same reason.
 func requestsKeepSpec(ds *appsv1.DaemonSet, plan *daemonset.Plan) bool {
 	return specOf(ds).KeepSpec || mayHaveOwnPolicy(ds) ||
-		policyError(plan) != nil && regexp.MustCompile(`(?im)keepspec|^\W*prod`).MatchString(ds.Annotations[policy.Annotation])
+		policyError(plan) != nil && regexp.MustCompile(`(?im)keepspec|\A\W*prod|^prod`).MatchString(ds.Annotations[policy.Annotation])
 }
 
 func (c *Change) keepTemplate(stable string) error {

@@ -13,11 +13,6 @@
 //
 // Trials have no surge, gates, updates in place, stale caches or failed writes. Pods start in about five seconds.
 //
-// TestMishaps has no noise. It crosses releases with single mishaps, places, moments and clusters, and allows only the cells in
-// testdata/look-alikes.txt to be wrong. DAEMONPLAN_ALL_SEEDS plays the whole table. A single cell logs all that happens:
-//
-//	DAEMONPLAN_CELLS='good backend all bake 3 steer plain' go test -v -run TestMishaps ./internal/errorrates
-//
 // The benchmark reports the rates, and lists the seeds with a wrong result:
 //
 //	go test -run '^$' -bench . -benchtime 1x -timeout 30m ./internal/errorrates

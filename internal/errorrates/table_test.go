@@ -77,7 +77,11 @@ func (c cell) matches(line string) bool {
 	})
 }
 
-// TestMishaps plays the table. DAEMONPLAN_CELLS selects cells as a line of the golden file does, and logs a single one.
+// TestMishaps has no noise. It crosses releases with single mishaps, places, moments and clusters, and allows only the cells in
+// testdata/look-alikes.txt to be wrong. DAEMONPLAN_ALL_SEEDS plays the whole table. DAEMONPLAN_CELLS selects cells as a
+// line of that file does. A single cell logs all that happens:
+//
+//	DAEMONPLAN_CELLS='good backend all bake 3 steer plain' go test -v -run TestMishaps ./internal/errorrates
 func TestMishaps(t *testing.T) {
 	defer debug.SetGCPercent(debug.SetGCPercent(800))
 	table, listed := cells(), lookAlikes(t)

@@ -74,7 +74,7 @@ func (s *Spec) read(data []byte, ds *appsv1.DaemonSet) (rollout.Policy, error) {
 // withHint extends an error if the text has lines of another language, or a line that resembles the word "production".
 func withHint(err error, text string) error {
 	for line := range strings.Lines(text) {
-		if strings.HasPrefix(strings.ToLower(strings.TrimLeft(line, ` {"`)), "prod") {
+		if strings.HasPrefix(strings.ToLower(strings.TrimLeft(line, `{"`)), "prod") { // an indented line can be a label
 			return fmt.Errorf("%w; for the policy production, write that word alone and in lower case", err)
 		}
 		if line = strings.TrimSpace(line); strings.HasPrefix(line, "//") {

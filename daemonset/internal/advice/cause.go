@@ -35,11 +35,8 @@ func (s *Situation) causeMessage() string {
 
 // remedy says what to do about a rejected release.
 func (s *Situation) remedy() string {
-	switch {
-	case !kube.IsNodeProblem(s.Cause) || !s.hasFailed():
-		return "Deploy another template."
-	case len(s.UndoneOn) == 1:
-		return "Repair or replace the node " + someNames(s.UndoneOn, 1) + ", because its kubelet names it as the cause."
+	if kube.IsNodeProblem(s.Cause) && s.hasFailed() {
+		return "Free disk space or other resources on " + someNames(s.UndoneOn, mostNeedHelp) + ", unless the new pod needs too much."
 	}
-	return "Repair or replace these nodes, because their kubelets name them as the cause."
+	return "Deploy another template."
 }
