@@ -16,7 +16,10 @@ import (
 // TestPromises checks the promises of rollout policies with both programs, while nodes go down, leave and join.
 func TestPromises(t *testing.T) {
 	plane := sharedPlane(t)
-	both := slices.Concat(blameScenarios(), progressScenarios(), damageScenarios(), stageScenarios(), recordScenarios(), accountScenarios(), abortScenarios())
+	both := slices.Concat(
+		blameScenarios(), progressScenarios(), damageScenarios(), stageScenarios(), recordScenarios(), accountScenarios(), abortScenarios(),
+		badNodeScenarios(), outageScenarios(), // these wait for a minute, and the last parallel tests tend to start first
+	)
 	t.Run("controller", func(t *testing.T) {
 		process := controllers()[0].run(t, plane, launch{replica: "-promises"})
 		runPromises(t, process, appsv1.RollingUpdateDaemonSetStrategyType, slices.Concat(controllerOnlyScenarios(), lastPodsScenarios(), both))

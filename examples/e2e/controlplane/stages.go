@@ -16,6 +16,12 @@ const NeverReady = "e2e.daemonplan.dev/never-ready"
 // CrashesOn is an annotation with node names, separated by commas. A pod that starts on one of these nodes is in a crash loop.
 const CrashesOn = "e2e.daemonplan.dev/crashes-on"
 
+// NoSpaceOn is an annotation like CrashesOn. On these nodes, the pull of the image has been failing for long, because the disk is full.
+const NoSpaceOn = "e2e.daemonplan.dev/no-space-on"
+
+// RejectedOn is an annotation like CrashesOn. The kubelets of these nodes reject the pod, because they have disk pressure.
+const RejectedOn = "e2e.daemonplan.dev/rejected-on"
+
 // NeverTerminates is an annotation. A deleted pod stays until it loses this annotation.
 const NeverTerminates = "e2e.daemonplan.dev/never-terminates"
 
@@ -72,21 +78,71 @@ spec:
       {{ end }}
 `
 
+// noSpaceStage fails the pull of a new pod. The time is in the past, so that tests need no short deadline, which a slow pod could miss.
+const noSpaceStage = `
+apiVersion: kwok.x-k8s.io/v1alpha1
+kind: Stage
+metadata:
+  name: no-space
+spec:
+  resourceRef: {apiGroup: v1, kind: Pod}
+  selector:
+    matchExpressions:
+    - {key: .metadata.deletionTimestamp, operator: DoesNotExist}
+    - {key: .status.containerStatuses, operator: DoesNotExist}
+  next:
+    statusTemplate: |
+      conditions:
+      - type: Ready
+        status: "False"
+        lastTransitionTime: "2020-01-01T00:00:00Z"
+      containerStatuses:
+      {{ range .spec.containers }}
+      - name: {{ .name | Quote }}
+        image: {{ .image | Quote }}
+        state: {waiting: {reason: ErrImagePull, message: "failed to pull and unpack image: write /var/lib/containerd: no space left on device"}}
+      {{ end }}
+`
+
+// rejectStage rejects a new pod. As in Kubernetes v1.37.2, the pod gets no statuses of containers.
+const rejectStage = `
+apiVersion: kwok.x-k8s.io/v1alpha1
+kind: Stage
+metadata:
+  name: reject
+spec:
+  resourceRef: {apiGroup: v1, kind: Pod}
+  selector:
+    matchExpressions:
+    - {key: .metadata.deletionTimestamp, operator: DoesNotExist}
+    - {key: .status.phase, operator: In, values: [Pending]}
+  next:
+    statusTemplate: |
+      phase: Failed
+      reason: Evicted
+      message: "Pod was rejected: The node had condition: [DiskPressure]. "
+`
+
 // stages returns the kwok stages of nodes and pods. New nodes and bound pods become ready immediately, and kwok
 // deletes terminating pods immediately. The annotations above make exceptions.
 func stages() (string, error) {
 	annotation := func(key string) string { return fmt.Sprintf(".metadata.annotations[%q]", key) }
-	crashes := `.spec.nodeName as $node | ` + annotation(CrashesOn) + ` // "" | split(",") | .[] | select(. == $node)`
+	namesNode := func(key string) string {
+		return `.spec.nodeName as $node | ` + annotation(key) + ` // "" | split(",") | .[] | select(. == $node)`
+	}
+	crashes, noSpace, rejected := namesNode(CrashesOn), namesNode(NoSpaceOn), namesNode(RejectedOn)
 	parts := []string{heartbeat.DefaultNodeHeartbeatWithLease, fmt.Sprintf(recoveryStage, "Node"), pod.DefaultPodComplete}
 	for _, s := range []struct {
 		stage, operator string
 		keys            []string
 	}{
 		{fast.DefaultNodeInit, "DoesNotExist", []string{".status.phase"}},
-		{pod.DefaultPodReady, "DoesNotExist", []string{annotation(NeverReady), crashes}},
+		{pod.DefaultPodReady, "DoesNotExist", []string{annotation(NeverReady), crashes, noSpace, rejected}},
 		{pod.DefaultPodDelete, "DoesNotExist", []string{annotation(NeverTerminates)}},
 		{fmt.Sprintf(recoveryStage, "Pod"), "DoesNotExist", []string{crashes}},
 		{crashStage, "Exists", []string{crashes}},
+		{noSpaceStage, "Exists", []string{noSpace}},
+		{rejectStage, "Exists", []string{rejected}},
 	} {
 		stage, err := restrict(s.stage, s.operator, s.keys)
 		if err != nil {
