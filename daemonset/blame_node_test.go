@@ -130,7 +130,7 @@ func TestPercentageRoundsUpIfTheFailurePointsAtTheNode(t *testing.T) {
 }
 
 func TestCanaryThatIsLostLongAfterItsBakeIsReplaced(t *testing.T) {
-	l := newTimeline(t, 3, 1, production+", approval: manual")
+	l := newTimeline(t, 4, 1, production+", approval: manual")
 	l.release("v2")
 	l.run(time.Hour)
 	l.setNode("n00", corev1.ConditionUnknown)
@@ -176,5 +176,14 @@ func TestReleaseThatBreaksTheOnlyWorkingNodeGoesBack(t *testing.T) {
 	l.run(time.Minute)
 	l.release("v2")
 	l.run(10 * time.Minute)
+	require.True(t, l.rollback)
+}
+
+func TestCanaryThatIsLostAfterItsStageCounts(t *testing.T) {
+	l := newTimeline(t, 10, 1, production)
+	l.release("v2")
+	l.runUntil(4)
+	l.setNode("n00", corev1.ConditionUnknown)
+	l.run(6 * time.Minute)
 	require.True(t, l.rollback)
 }

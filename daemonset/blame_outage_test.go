@@ -191,10 +191,11 @@ func TestCrashingPodGetsNoDeadlineForEachFlapOfItsNode(t *testing.T) {
 }
 
 func TestRevisionIsNotStableWhileItsNodesShareAnOutage(t *testing.T) {
-	l := newTimeline(t, 20, 10, production)
+	l := newTimeline(t, 10, 5, production)
 	l.release("v2")
-	l.runUntil(20)
-	for _, node := range []string{"n00", "n01", "n19"} {
+	l.runUntil(10)
+	l.run(20 * time.Second)
+	for _, node := range []string{"n00", "n01"} {
 		l.setNode(node, corev1.ConditionUnknown)
 	}
 	l.run(30 * time.Minute)
@@ -216,4 +217,12 @@ func TestOutageExcusesNoPodThatNeverRan(t *testing.T) {
 	require.Equal(t, rollout.CauseUnclear, l.plan.Rollout.Reason)
 	l.run(time.Minute)
 	require.True(t, l.rollback)
+}
+
+func TestOneOfThreeNodesCanBeAZone(t *testing.T) {
+	l := newTimeline(t, 3, 1, production)
+	l.release("v2")
+	l.runUntil(2)
+	l.cutOff([]string{"n00"}, 20*time.Minute)
+	l.requireUnattended("")
 }

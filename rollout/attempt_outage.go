@@ -148,7 +148,8 @@ func (s *observed) wentDownLate() bool {
 
 // newOutages returns when enough nodes went down together, oldest first.
 func (a *advance) newOutages() (times []time.Time) {
-	if a.nodes.details[isNewLoss] < 2 {
+	least := 1 + toInt(a.nodes.details[isCounted] > 3) // a third of the nodes can be a zone
+	if a.nodes.details[isNewLoss] < least {
 		return nil
 	}
 	nodes := a.with(func(n *answers) bool { return n.details[isNewLoss] })
@@ -158,7 +159,7 @@ func (a *advance) newOutages() (times []time.Time) {
 		for end < len(nodes) && nodes[end].loss.since.Sub(at) <= outageSpread {
 			end++
 		}
-		if end > last && end-i >= 2 && a.witnessOutage(nodes[i:end]) {
+		if end > last && end-i >= least && a.witnessOutage(nodes[i:end]) {
 			times = append(times, at)
 		}
 	}

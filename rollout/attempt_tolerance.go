@@ -29,17 +29,18 @@ func (s *weighed) isTolerable() bool {
 	case !s.evidence.isAgainst() && !s.isOverdue():
 		return false
 	}
-	return !s.isFirstCanary() || s.wentDownLate() || s.hasNodeProblem()
+	return !s.isFirstCanary() || s.isReplaceable()
 }
 
-// hasNodeProblem reports whether the kubelet names the node as the reason why the updated pod has never run.
-func (s *observed) hasNodeProblem() bool {
-	return s.updated != nil && !hasRun(s.updated.Object) && kube.NodeProblem(s.updated.Object) != ""
+// isReplaceable reports whether the kubelet names the node as the reason why the updated pod has never run, or a canary went down
+// while it only waited. After the stage, a late loss must count, because it is the first sign of a template that takes nodes down slowly.
+func (s *observed) isReplaceable() bool {
+	return s.updated != nil && !hasRun(s.updated.Object) && kube.NodeProblem(s.updated.Object) != "" || s.isFirstCanary() && s.wentDownLate()
 }
 
 // pointsAtNode reports whether the failure of the node is more likely its own fault than that of the template.
 func (s *observed) pointsAtNode() bool {
-	return s.isUntouched() || s.wentDownLate() || s.hasNodeProblem() || s.works() && s.updated != nil && waitsToStart(s.updated.Object)
+	return s.isUntouched() || s.isReplaceable() || s.works() && s.updated != nil && waitsToStart(s.updated.Object)
 }
 
 // canTolerate reports whether Record.Tolerated can take all tolerable nodes. It takes a canary only if it has no other

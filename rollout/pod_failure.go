@@ -57,8 +57,8 @@ func startGraceEnd(pod *corev1.Pod, deadline time.Duration) time.Time {
 // hasRun reports whether a container of the pod has started. The kubelet gives an unknown status to those of a pod that ends before.
 func hasRun(pod *corev1.Pod) bool {
 	return pod.Status.Phase == corev1.PodRunning && len(pod.Status.ContainerStatuses) == 0 || anyContainer(pod, func(c corev1.ContainerStatus) bool {
-		ended := c.State.Terminated
-		return c.State.Running != nil || c.RestartCount > 0 || kube.WaitOf(&c) == kube.CrashLoop || ended != nil && ended.Reason != "ContainerStatusUnknown"
+		ended := c.State.Terminated != nil && (c.ContainerID != "" || c.State.Terminated.Reason != "ContainerStatusUnknown")
+		return ended || c.State.Running != nil || c.RestartCount > 0 || kube.WaitOf(&c) == kube.CrashLoop
 	})
 }
 

@@ -58,7 +58,7 @@ func (s policyFixture) fullDiskOnAllNodes(symptom string) {
 	s.change(failsOn(symptom, "v2", s.nodes()...))
 	s.waitForMessage(steer.Rejected, "a full disk (DiskPressure)")
 	message := s.settlesIn(steer.Rejected)
-	assert.Contains(s.t, message, "Repair or replace")
+	assert.Contains(s.t, message, "Free disk space or other resources on")
 	assert.NotContains(s.t, message, "Deploy another template")
 	s.assertConditions(stalled)
 	assert.Equal(s.t, 2, countSamePods(before, s.uids()), "the release has reached two nodes")

@@ -25,7 +25,7 @@ const (
 	// settledAge is the age from which the crash of a pod no longer belongs to its start. No policy can shorten it.
 	settledAge = time.Minute + 2*time.Second
 
-	waitsForOldPods = "The update waits a moment to see whether old pods do so too."
+	waitsForOldPods = "The update waits to see whether its node or a backend is the cause."
 )
 
 // outageScenarios check that a policy tells an outage from a bad release.
