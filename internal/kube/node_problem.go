@@ -12,13 +12,13 @@ const FullDisk = "DiskPressure"
 
 // NodeProblem returns the problem of the node with which the kubelet explains that a pod does not run; empty if there is none.
 func NodeProblem(pod *corev1.Pod) string {
-	messages := pod.Status.Message
+	messages := []string{pod.Status.Message}
 	for _, c := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
 		if WaitOf(&c).IsError() {
-			messages += c.State.Waiting.Message
+			messages = append(messages, c.State.Waiting.Message)
 		}
 	}
-	switch says := func(words string) bool { return strings.Contains(messages, words) }; {
+	switch says := func(words string) bool { return strings.Contains(strings.Join(messages, " "), words) }; {
 	case says("no space left on device"), says("[DiskPressure]"), says("low on resource: ephemeral-storage"):
 		return FullDisk
 	case says("The node had condition"), says("The node was low on resource"):
