@@ -27,7 +27,7 @@ If the reason is about the budget, also see countReason in status/evaluate.go. I
 // No wait has an end time here, and no other node progresses. Real updates often have one of the two, and are then not stalled.
 func TestPhaseOfEachWait(t *testing.T) {
 	want := map[status.Phase]string{
-		status.Waiting: "Paused PartitionReached ProgramDecides Sick",
+		status.Waiting: "Paused PartitionReached ProgramDecides Sick CauseUnclear",
 		status.Stalled: "CanaryIncomplete LowerRanksFirst GroupLimitReached TooManyUnavailable NodeDown Skipped InvalidPolicy UnreadableRecord " +
 			"OutsideWindow NoCanaryNodes Rejected CanariesLost TooManyFailed StillBroken Tolerated NodeNew NodeRemoved Exempt",
 	}
