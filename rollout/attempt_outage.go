@@ -74,17 +74,18 @@ func (a *advance) isDisturbed() bool {
 	return areEnough(witnesses, nodes[canWitness]) && witnesses >= min(nodes[canWitness], 2) && (canFollow || nodes[podSharesOutage] > 0)
 }
 
-// hasJustFailed reports whether the template had worked, and the updated pod began to crash a moment ago. The kubelet needs
-// about as long until the third restart.
+// hasJustFailed reports whether the updated pod had worked, and began to crash a moment ago. The kubelet needs about as long
+// until the third restart.
 func (s *weighed) hasJustFailed() bool {
 	if s.why != PodBroken || !s.works() || s.updated == nil {
 		return false
 	}
-	restarts, _ := containerProblems(s.updated.Object)
 	since := ReadyChanged(s.updated.Object)
-	hadWorked := s.attempt.Record.Passed > 0 || since.Sub(UpdatedAt(s.updated.Object)) > outageSpread
-	first, unsteady := s.unsteadySince() // an earlier crash has given the old pods their time
-	return hadWorked && (!unsteady || since.Sub(first) <= outageSpread) && restarts > 0 && restarts < 3 && !s.hasCome(since.Add(min(outageSpread/2, s.deadline())))
+	if first, unsteady := s.unsteadySince(); unsteady && since.Sub(first) > outageSpread { // the old pods have had their time
+		return false
+	}
+	restarts, _ := containerProblems(s.updated.Object)
+	return restarts > 0 && restarts < 3 && since.Sub(UpdatedAt(s.updated.Object)) > outageSpread && !s.hasCome(since.Add(min(outageSpread/2, s.deadline())))
 }
 
 // waitsForWitnesses reports whether all failures are so new that old pods can still follow.
