@@ -9,6 +9,8 @@ import (
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/status"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -22,6 +24,12 @@ func (l *timeline) restart(nodes ...string) {
 	}
 	l.sync()
 	l.run(10 * time.Second)
+}
+
+func (l *timeline) snapshotNow() daemonset.Snapshot {
+	s := l.planner.Snapshot()
+	s.Now = l.now
+	return s
 }
 
 func numberedNodes(nodes int) (names []string) {
@@ -150,7 +158,16 @@ func TestOutageOfTheZoneThatUpdatesLast(t *testing.T) {
 	l := newTimeline(t, 30, 2, production)
 	l.release("v2")
 	l.runUntil(30)
-	l.cutOff(numberedNodes(30)[20:], 20*time.Minute)
+	zone := numberedNodes(30)[20:]
+	for _, node := range zone {
+		l.setNode(node, corev1.ConditionUnknown)
+	}
+	l.run(time.Hour)
+	l.requirePhase(rollout.Updating, "went down in an outage")
+	report, err := status.FromSnapshot(l.snapshotNow(), status.Options{Plan: l.options})
+	require.NoError(t, err)
+	require.Equal(t, status.Waiting, report.Phase, "a pipeline must not roll back: %s", report.Headline)
+	l.cutOff(zone, 0)
 	l.requireUnattended("")
 }
 
@@ -225,4 +242,37 @@ func TestOneOfThreeNodesCanBeAZone(t *testing.T) {
 	l.runUntil(2)
 	l.cutOff([]string{"n00"}, 20*time.Minute)
 	l.requireUnattended("")
+}
+
+func TestOutageInTheFirstMinuteOfAllPods(t *testing.T) {
+	l := newTimeline(t, 3, 1, production)
+	for _, node := range numberedNodes(3) {
+		l.removePod(l.podsOn(node)[0].Name)
+	}
+	l.run(20 * time.Second)
+	l.release("v2")
+	l.run(30 * time.Second)
+	l.restart("n00")
+	l.restart("n00")
+	l.restart("n01", "n02")
+	l.run(30 * time.Minute)
+	l.requireUnattended("")
+}
+
+func TestOldPodsThatStartWitnessNoOutage(t *testing.T) {
+	l := newTimeline(t, 3, 1, production+", keepStable: true")
+	l.release("v2")
+	l.run(time.Minute)
+	l.status = func(p *corev1.Pod) string {
+		if p.Spec.NodeName > "n02" {
+			return "pending"
+		}
+		return "ready"
+	}
+	l.join("n03")
+	l.join("n04")
+	for range 12 {
+		l.run(10 * time.Second)
+		require.NotEqual(t, rollout.CauseUnclear, l.plan.Rollout.Reason)
+	}
 }

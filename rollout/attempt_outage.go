@@ -3,8 +3,6 @@ package rollout
 import (
 	"slices"
 	"time"
-
-	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
 // This file compares the updated nodes with the others. A symptom is no evidence against the template if a tenth of the nodes on
@@ -49,19 +47,19 @@ func (s *observed) canWitness() bool {
 	return compares && s.works() && s.isUntouched() && s.hasStableHash(s.outdated) && !s.wasSick()
 }
 
-// isWitness reports whether such a pod has become unwell. Neither its start nor that of its node counts, nor a sickness that
-// is older than the attempt.
+// isWitness reports whether such a pod has restarted or lost its readiness. A boot of its node explains that, and so does a
+// sickness that is older than the attempt.
 func (s *observed) isWitness() bool {
 	if !s.canWitness() {
 		return false
 	}
-	r, pod := &s.attempt.Record, s.outdated.Object
-	started := kube.Later(UpdatedAt(pod), s.readyChanged()).Add(outageSpread)
-	if since := ReadyChanged(pod); !since.After(kube.Later(started, r.Recovered)) || s.sick && !since.After(r.Started) {
+	r, p, since := &s.attempt.Record, s.outdated, ReadyChanged(s.outdated.Object)
+	if restarts, _ := containerProblems(p.Object); restarts == 0 && (p.Health != NotReady || !wasEverReady(p.Object)) {
 		return false
 	}
+	booted := UpdatedAt(p.Object).Before(s.readyChanged()) && since.Sub(s.readyChanged()) <= outageSpread
 	s.hasCome(r.Disturbed.Add(s.deadline())) // see isDisturbed
-	return s.isUnwell(s.outdated)
+	return !booted && since.After(r.Recovered) && (!s.sick || since.After(r.Started)) && s.isUnwell(p)
 }
 
 // isDisturbed reports whether old pods witness an outage that concerns the update. One pod is not enough if there are more, because
@@ -85,7 +83,7 @@ func (s *weighed) hasJustFailed() bool {
 		return false
 	}
 	restarts, _ := containerProblems(s.updated.Object)
-	return restarts > 0 && restarts < 3 && since.Sub(UpdatedAt(s.updated.Object)) > outageSpread && !s.hasCome(since.Add(min(outageSpread/2, s.deadline())))
+	return restarts > 0 && restarts < 3 && wasEverReady(s.updated.Object) && !s.hasCome(since.Add(min(outageSpread/2, s.deadline())))
 }
 
 // waitsForWitnesses reports whether all failures are so new that old pods can still follow.

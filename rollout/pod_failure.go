@@ -62,6 +62,9 @@ func hasRun(pod *corev1.Pod) bool {
 	})
 }
 
+// wasEverReady reports whether the readiness of the pod has changed since the first report of the kubelet, which takes a moment.
+func wasEverReady(pod *corev1.Pod) bool { return ReadyChanged(pod).Sub(UpdatedAt(pod)) > 2*time.Second }
+
 // waitsToStart reports whether the pod waits for its node, volumes, network or images, so that no container could be tried.
 // It is false if the image does not exist for the platform of the node.
 func waitsToStart(pod *corev1.Pod) bool {

@@ -151,6 +151,9 @@ func TestComparison(t *testing.T) {
 		{"better advice stays", []group{nodes(2, arm, outOfMemory), nodes(2)}, "arm64", "^Raise the memory limit"},
 		{"better advice stays on Windows", []group{nodes(2, windows, outOfMemory), nodes(2)}, "windows", "^Raise the memory limit"},
 
+		{"full disk", []group{nodes(1, pull, func(o *daemonset.Objects) {
+			o.Pods[0].Status.ContainerStatuses[0].State.Waiting.Message = "write /x: no space left on device"
+		}), nodes(2)}, "^$", "^Free disk space on the node"},
 		{"works on one such node", []group{nodes(5, arm, crash), nodes(1, arm), nodes(20)}, "^$", readLog},
 		{"works nowhere", []group{nodes(2, arm, crash), nodes(2, crash)}, "^$", readLog},
 		{"only an older pod works", []group{nodes(1, arm, crash), nodes(5, oldRevision)}, "^$", readLog},

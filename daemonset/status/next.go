@@ -74,7 +74,7 @@ func (e *evaluation) isNormal(p *Problem) bool {
 }
 
 // specialAdvice covers the problems for which the usual advice does not help.
-func (e *evaluation) specialAdvice(p *Problem, show commands) string {
+func (e *evaluation) specialAdvice(p *Problem, show commands) string { //nolint:cyclop // one list of rules
 	text := strings.ToLower(p.Text + p.Evidence)
 	switch {
 	case p.Cause == CrashLoop && p.Reason == "Unhealthy":
@@ -83,8 +83,10 @@ func (e *evaluation) specialAdvice(p *Problem, show commands) string {
 		return "Containers of a DaemonSet must keep running. Move work that ends into an init container. Read the log: " + show.previous
 	case p.Text == inspect.UnfinishedPatch:
 		return "The kubelet has not started the new containers. See the events: " + show.pod
-	case lacksPlatform(text):
+	case pulls.LacksPlatform(text):
 		return platformAdvice
+	case strings.Contains(text, "no space left on device"):
+		return "Free disk space on the node, or make the image smaller. See the node: " + show.node
 	case p.Reason != "Unschedulable":
 		return ""
 	case strings.Contains(text, "persistentvolume"):
@@ -95,12 +97,6 @@ func (e *evaluation) specialAdvice(p *Problem, show commands) string {
 		return "Relax the pod affinity or the topology spread, because the pod cannot move to another node."
 	}
 	return ""
-}
-
-// lacksPlatform knows the errors of containerd, Docker and CRI-O.
-func lacksPlatform(text string) bool {
-	return slices.ContainsFunc([]string{"no match for platform", "no matching manifest", "no image found in ", "exec format error"},
-		func(part string) bool { return strings.Contains(text, part) })
 }
 
 func causeAdvice(cause Cause, show commands) string {

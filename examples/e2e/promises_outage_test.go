@@ -23,7 +23,7 @@ const (
 	bakingPolicy = "canary: {nodes: 1}\nbakeTime: 1h\nskipDownNodes: true\nmaxFailed: {pods: 1, deadline: 5m, rollback: true}\n" +
 		"tolerateFailed: 2%\nkeepSpec: true"
 	// settledAge is the age from which the crash of a pod no longer belongs to its start. No policy can shorten it.
-	settledAge = time.Minute + 2*time.Second
+	settledAge = 4 * time.Second
 
 	waitsForOldPods = "The update waits to see whether its node or a backend is the cause."
 )
@@ -44,7 +44,7 @@ func outageScenarios() []policyScenario {
 	}
 }
 
-// crashSettledCanary lets the canary of a good release work for a minute, and then restart twice.
+// crashSettledCanary lets the canary of a good release work for a moment, and then restart twice.
 func (s policyFixture) crashSettledCanary() (canary corev1.Pod) {
 	s.t.Helper()
 	s.install(bakingPolicy)

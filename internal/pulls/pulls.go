@@ -69,12 +69,12 @@ func (e Error) IsAboutImage() bool {
 		return slices.Contains([]string{"InvalidImageName", "ErrImageNeverPull", "SignatureValidationFailed", "CreateContainerConfigError"}, e.Reason)
 	}
 	return e.Cause == "" || LacksPlatform(e.Cause) || says(e.Cause, "not found", "manifest unknown", "name unknown", "does not exist", "no such image",
-		"unauthorized", "authentication required", "access denied", "denied: ", "403 forbidden")
+		"no image", "unauthorized", "authentication required", "access denied", "denied: ", "403 forbidden")
 }
 
-// LacksPlatform reports whether the error of a pull says that the image is not built for the node.
+// LacksPlatform reports whether an error of containerd, Docker or CRI-O says that the image is not built for the node.
 func LacksPlatform(message string) bool {
-	return says(message, "no match for platform", "no matching manifest", "no image")
+	return says(message, "no match for platform", "no matching manifest", "no image found in ", "exec format error")
 }
 
 // says reports whether a message contains one of the phrases, which are in lower case.

@@ -58,6 +58,8 @@ func (s *Situation) helpFormat(reason rollout.Reason) string {
 		return text + "Repair them. "
 	case rollout.NodeLost:
 		return "These nodes went down after the update had reached them: %s. Repair them. "
+	case rollout.CauseUnclear:
+		return "These nodes went down in an outage, so the update waits until they return or are removed: %s. "
 	case rollout.PullFailed:
 		return "These nodes do not get the new images, so their old pods stay: %s. "
 	case rollout.StuckTerminating:
