@@ -102,30 +102,33 @@ func (s *simulation) readPods(v *view) {
 	v.reached = !v.terms.Exempt && !v.downBefore && a.reaches(v, pods)
 	v.broken = slices.ContainsFunc(pods, func(p rollout.Pod) bool { return !p.Updated && s.isBroken(p, outage) })
 	a.readGate(v, pods)
-	if a.skips(v) {
+	if a.Rules.SkipDown && v.down && !v.reached && !v.held {
 		v.skipped, v.terms.Exempt = true, true
 	}
 	s.readBlame(v, pods)
 }
 
-func (a *attempt) skips(v *view) bool { return a.Rules.SkipDown && v.down && !v.reached && !v.held }
-
 // reaches reports whether the update has changed the node, whatever its taints are.
 func (a *attempt) reaches(v *view, pods []rollout.Pod) bool {
 	switch {
-	case !v.chosen && wentDownFirst(v.obj, pods):
+	case !v.chosen && wentDownFirst(rollout.Outage(v.obj), pods):
 		return false
 	case v.count.total() == 0:
 		return v.wanted || v.chosen || !v.works()
 	}
 	return slices.ContainsFunc(pods, func(p rollout.Pod) bool {
-		return p.Updated && !p.Terminating && (!a.IsWayBack() || !rollout.UpdatedAt(p.Object).Before(a.Record.Started))
+		return p.Updated && !p.Terminating && !a.neverRanEarly(v, p.Object) && (!a.IsWayBack() || !rollout.UpdatedAt(p.Object).Before(a.Record.Started))
 	})
 }
 
+// neverRanEarly reports whether a node that is down got the pod before its turn, and the pod has never run.
+func (a *attempt) neverRanEarly(v *view, pod *corev1.Pod) bool {
+	early := rollout.UpdatedAt(pod).Before(a.Record.Opened) || a.Record.Passed < len(a.Rules.Stages) && !a.IsWayBack() && !a.belongsToAny(v, a.Rules.Stages[:a.Record.Passed+1])
+	return early && a.recorded && v.down && !v.chosen && pod.Status.Phase != corev1.PodRunning && restartsOf(pod) == 0
+}
+
 // wentDownFirst reports whether the node went down with an outdated pod, before an update changed a pod there.
-func wentDownFirst(node *corev1.Node, pods []rollout.Pod) bool {
-	outage := rollout.Outage(node)
+func wentDownFirst(outage *corev1.NodeCondition, pods []rollout.Pod) bool {
 	return outage != nil && slices.ContainsFunc(pods, func(p rollout.Pod) bool { return !p.Updated }) &&
 		!slices.ContainsFunc(pods, func(p rollout.Pod) bool { return p.ChangedBy(outage.LastTransitionTime.Time) })
 }
