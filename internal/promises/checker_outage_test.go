@@ -102,7 +102,12 @@ func (k *checker) canShare(s *site) bool {
 
 // mustShare reports whether the program cannot explain that symptom in another way.
 func (k *checker) mustShare(s *site) bool {
-	return k.canShare(s) && s.updated.hasRun() && !k.maySick(s) && !k.isTolerated(s) && !k.failsAnalysis(s)
+	if !k.canShare(s) {
+		return false
+	}
+	p := s.updated
+	onlyStarts := p.restarts == 0 && p.since <= p.created+minute && (p.ready || k.now < p.created+minute)
+	return p.hasRun() && !onlyStarts && !k.maySick(s) && !k.isTolerated(s) && !k.failsAnalysis(s)
 }
 
 // findWitnesses sets the witnesses and the controls, and returns the nodes that were not sick before this sync.
