@@ -1,6 +1,7 @@
 package simulate
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -102,9 +103,8 @@ func (s *simulation) readPods(v *view) {
 	v.reached = !v.terms.Exempt && !v.downBefore && a.reaches(v, pods)
 	v.broken = slices.ContainsFunc(pods, func(p rollout.Pod) bool { return !p.Updated && s.isBroken(p, outage) })
 	a.readGate(v, pods)
-	if a.Rules.SkipDown && v.down && !v.reached && !v.held {
-		v.skipped, v.terms.Exempt = true, true
-	}
+	v.skipped = a.Rules.SkipDown && v.down && !v.reached && !v.held
+	v.terms.Exempt = cmp.Or(v.terms.Exempt, v.skipped)
 	s.readBlame(v, pods)
 }
 
