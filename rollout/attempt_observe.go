@@ -166,9 +166,10 @@ func (s *observed) downUntouched() bool {
 }
 
 // downBeforeItsPodRan reports whether the node is down or removed, and got an updated pod before its turn that never ran. That happens
-// in a shutdown, in which the kubelet ends the outdated pod.
+// in a shutdown, in which the kubelet ends the outdated pod. Without a record, each stage seems to have opened just now.
 func (s *observed) downBeforeItsPodRan() bool {
-	return !s.works() && s.updated != nil && !hasRun(s.updated.Object) && (!s.hasTurn() || UpdatedAt(s.updated.Object).Before(s.attempt.Record.Opened))
+	r, p := &s.attempt.Record, s.updated
+	return !s.works() && p != nil && !r.Started.IsZero() && !hasRun(p.Object) && (!s.hasTurn() || UpdatedAt(p.Object).Before(r.Opened))
 }
 
 // readyChanged returns when the node last went down or became ready. The time is zero without a Ready condition.

@@ -36,9 +36,19 @@ func (s *observed) isEvaluatedLater() bool {
 	return !s.attempt.Record.Disturbed.IsZero() && s.works() && s.updated != nil && hasRun(s.updated.Object)
 }
 
-// isUnwell reports whether a pod is not ready, or was not ready within the last deadline.
+// isUnwell reports whether a pod is not ready after its start, or has restarted and was not ready within the last deadline.
 func (s *observed) isUnwell(p *Pod) bool {
-	return p.Health == NotReady || !s.hasCome(ReadyChanged(p.Object).Add(s.deadline()))
+	if restarts, _ := containerProblems(p.Object); restarts > 0 {
+		return p.Health == NotReady || !s.hasCome(ReadyChanged(p.Object).Add(s.deadline()))
+	}
+	return p.Health == NotReady && hasRun(p.Object) && (wasEverReady(p.Object) || s.hasCome(UpdatedAt(p.Object).Add(outageSpread)))
+}
+
+// podSharesOutage reports whether the updated pod is unwell while old pods are, or within a deadline after that.
+func (s *weighed) podSharesOutage() bool {
+	r := &s.attempt.Record
+	isRecent := !r.Disturbed.IsZero() || !s.hasCome(r.Recovered.Add(s.deadline()))
+	return isRecent && s.works() && s.updated != nil && !s.wasSick() && !s.evidence.isExcuse() && s.verdict != verdictFailed && s.isUnwell(s.updated)
 }
 
 // canWitness reports whether the node has a pod of the stable revision that is expected to work. Only a record can tell.
@@ -47,16 +57,13 @@ func (s *observed) canWitness() bool {
 	return compares && s.works() && s.isUntouched() && s.hasStableHash(s.outdated) && !s.wasSick()
 }
 
-// isWitness reports whether such a pod has restarted or lost its readiness. A boot of its node explains that, and so does a
+// isWitness reports whether such a pod is unwell. A boot of its node explains that, and so does a
 // sickness that is older than the attempt.
 func (s *observed) isWitness() bool {
 	if !s.canWitness() {
 		return false
 	}
 	r, p, since := &s.attempt.Record, s.outdated, ReadyChanged(s.outdated.Object)
-	if restarts, _ := containerProblems(p.Object); restarts == 0 && (p.Health != NotReady || !wasEverReady(p.Object)) {
-		return false
-	}
 	booted := UpdatedAt(p.Object).Before(s.readyChanged()) && since.Sub(s.readyChanged()) <= outageSpread
 	s.hasCome(r.Disturbed.Add(s.deadline())) // see isDisturbed
 	return !booted && since.After(r.Recovered) && (!s.sick || since.After(r.Started)) && s.isUnwell(p)
