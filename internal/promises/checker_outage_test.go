@@ -85,11 +85,23 @@ func (k *checker) isControl(s *site) bool {
 	return k.canBeControl(s) && s.live == 1 && s.outdated.hash == k.account.Stable && !k.maySick(s)
 }
 
-func (k *checker) isUnwell(p *pod) bool { return p != nil && (!p.ready || k.now-p.since < k.deadline) }
+// isUnwell reports whether a pod has restarted recently, or is not ready although its start is over.
+func (k *checker) isUnwell(p *pod) bool {
+	switch {
+	case p == nil:
+		return false
+	case p.restarts > 0:
+		return !p.ready || k.now-p.since < k.deadline
+	}
+	return !p.ready && p.canHaveRun() && (p.wasReady() || k.now >= p.created+minute)
+}
 
-// becameUnwell reports whether a pod is unwell since after a time, and neither its start nor that of its node explains that.
+func (p *pod) wasReady() bool { return p.since > p.created+2 }
+
+// becameUnwell reports whether a pod is unwell since after a time, and no boot of its node explains that.
 func (k *checker) becameUnwell(s *site, p *pod, after int) bool {
-	return p.deleted == 0 && k.isUnwell(p) && p.since > max(after, p.created+minute, s.node.since+minute)
+	booted := p.created < s.node.since && p.since <= s.node.since+minute
+	return p.deleted == 0 && k.isUnwell(p) && p.since > after && !booted
 }
 
 // canHaveRun reports whether the status of the pod can show a container that has started. A patch keeps the status of the old one.
@@ -102,12 +114,7 @@ func (k *checker) canShare(s *site) bool {
 
 // mustShare reports whether the program cannot explain that symptom in another way.
 func (k *checker) mustShare(s *site) bool {
-	if !k.canShare(s) {
-		return false
-	}
-	p := s.updated
-	onlyStarts := p.restarts == 0 && p.since <= p.created+minute && (p.ready || k.now < p.created+minute)
-	return p.hasRun() && !onlyStarts && !k.maySick(s) && !k.isTolerated(s) && !k.failsAnalysis(s)
+	return k.canShare(s) && s.updated.hasRun() && !k.maySick(s) && !k.isTolerated(s) && !k.failsAnalysis(s)
 }
 
 // findWitnesses sets the witnesses and the controls, and returns the nodes that were not sick before this sync.
@@ -157,7 +164,7 @@ func (k *checker) followDisturbance() {
 	}
 	d.certain = filter(d.certain, func(name string) bool {
 		s := k.site(name)
-		return d.isPossible && k.canBeControl(s) && s.live == 1 && k.becameUnwell(s, s.outdated, d.earlier) && k.now < d.first+k.deadline &&
+		return d.isPossible && k.canBeControl(s) && s.live == 1 && s.outdated.hasRun() && k.becameUnwell(s, s.outdated, d.earlier) && k.now < d.first+k.deadline &&
 			(s.outdated.since > k.began || k.saw("a witness from before the attempt", !k.canBeSick(s)))
 	})
 	k.saw("an end of a shared outage", before.isPossible && len(d.witnesses) == 0 && k.waitedForPods)
@@ -184,15 +191,14 @@ func (k *checker) isJudgedLater(s *site) bool {
 	return k.saw("a pod in the grace after an outage", k.now < d.recovered+k.deadline)
 }
 
-// hasJustFailed reports whether the template had worked, and the updated pod has begun to crash within half a minute.
+// hasJustFailed reports whether the updated pod was ready, and has begun to crash within half a minute.
 func (k *checker) hasJustFailed(s *site) bool {
 	p := s.updated
 	if p == nil || !s.works() || k.failsAnalysis(s) {
 		return false
 	}
-	hadWorked := k.account.Stages > 0 && k.account.Stage != 1 || p.since-p.created > minute
 	first, unsteady := k.unsteadySince[p.name]
-	return hadWorked && p.restarts > 0 && p.restarts < 3 && k.now-p.since < minute/2 &&
+	return p.wasReady() && p.restarts > 0 && p.restarts < 3 && k.now-p.since < minute/2 &&
 		!k.saw("a crash after an earlier restart", unsteady && p.since-first > minute)
 }
 

@@ -76,6 +76,8 @@ func (k *checker) canNeedHelp(s *site, why rollout.Reason) bool {
 		return k.canLackImage(s) || slices.Contains(k.blamed, s.name)
 	case "AnalysisFailed":
 		return k.failsAnalysis(s)
+	case "CauseUnclear":
+		return k.sharesOutage(s) || k.disturbance.isPossible && k.canShare(s)
 	case "Flapping":
 		return k.canFlap(s)
 	case "NodeLost":
