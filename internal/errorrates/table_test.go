@@ -26,16 +26,19 @@ func cells() (all []cell) {
 	return all
 }
 
-// thinned returns the cells that fit into a minute. Each scene of 10 and 60 nodes has only one program and method, in turn.
+// thinned returns the cells that fit into a minute. Each scene has one program and method in turn, so that its sizes have
+// all of them together. Of the scenes with 60 nodes, which take most of the time, every third one stays.
 func thinned(table []cell) (kept []cell) {
 	const variants = 4 // consecutive cells, which differ only in program and method
-	turn := map[int]int{}
+	small, large := 0, 0
 	for scene := range slices.Chunk(table, variants) {
-		if size := scene[0].size; size >= 10 {
-			turn[size]++
-			scene = scene[(turn[size]+size/60)%variants:][:1] // the two sizes get different variants
+		if scene[0].size < 60 {
+			kept = append(kept, scene[small%variants])
+			small++
+		} else if large++; large%3 == 0 {
+			kept = append(kept, scene[large%variants])
+			small++ // so that a size does not always get the same variant
 		}
-		kept = append(kept, scene...)
 	}
 	return kept
 }
@@ -78,8 +81,8 @@ func (c cell) matches(line string) bool {
 }
 
 // TestMishaps has no noise. It crosses releases with single mishaps, places, moments and clusters, and allows only the cells in
-// testdata/look-alikes.txt to be wrong. DAEMONPLAN_ALL_SEEDS plays the whole table. DAEMONPLAN_CELLS selects cells as a
-// line of that file does. A single cell logs all that happens:
+// testdata/look-alikes.txt to be wrong. It plays a fifth of the table, and all of it with DAEMONPLAN_ALL_SEEDS.
+// DAEMONPLAN_CELLS selects cells as a line of that file does. A single cell logs all that happens:
 //
 //	DAEMONPLAN_CELLS='good backend all bake 3 steer plain' go test -v -run TestMishaps ./internal/errorrates
 func TestMishaps(t *testing.T) {
