@@ -3,7 +3,7 @@ module github.com/daemonplan/daemonplan/examples/goldentest
 go 1.26.0
 
 require (
-	github.com/daemonplan/daemonplan v0.0.0-20261228091034-70cbbfe4d05d
+	github.com/daemonplan/daemonplan v0.0.0-20261228095755-ca922dfbd647
 	k8s.io/api v0.37.2
 )
 
