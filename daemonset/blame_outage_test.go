@@ -276,3 +276,14 @@ func TestOldPodsThatStartWitnessNoOutage(t *testing.T) {
 		require.NotEqual(t, rollout.CauseUnclear, l.plan.Rollout.Reason)
 	}
 }
+
+func TestPausedUpdateDoesNotCallWorkingNodesDown(t *testing.T) {
+	l := newTimeline(t, 3, 1, production)
+	l.release("v2")
+	l.run(3 * time.Minute)
+	l.setPolicy(production + ", paused: true")
+	l.crashOn(func(string, string) bool { return true })
+	l.run(10 * time.Minute)
+	l.requirePhase("Paused", "or their pods fail together with old pods: n00.")
+	require.NotContains(t, l.plan.Rollout.Message, "removed")
+}

@@ -51,22 +51,23 @@ func (s *weighed) podSharesOutage() bool {
 	return isRecent && s.works() && s.updated != nil && !s.wasSick() && !s.evidence.isExcuse() && s.verdict != verdictFailed && s.isUnwell(s.updated)
 }
 
-// canWitness reports whether the node has a pod of the stable revision that is expected to work. Only a record can tell.
+// canWitness reports whether the node has a pod of the stable revision that is expected to work. It is false without a record,
+// which could not remember when an outage began.
 func (s *observed) canWitness() bool {
 	compares := s.seesOutages() && s.onTrial && !s.attempt.Record.Started.IsZero()
 	return compares && s.works() && s.isUntouched() && s.hasStableHash(s.outdated) && !s.wasSick()
 }
 
-// isWitness reports whether such a pod is unwell. A boot of its node explains that, and so does a
-// sickness that is older than the attempt.
+// isWitness reports whether the node can witness an outage, and its pod is unwell. It is false if the node has just booted, or was
+// sick before the attempt.
 func (s *observed) isWitness() bool {
-	if !s.canWitness() {
+	if !s.canWitness() || !s.isUnwell(s.outdated) {
 		return false
 	}
 	r, p, since := &s.attempt.Record, s.outdated, ReadyChanged(s.outdated.Object)
 	booted := UpdatedAt(p.Object).Before(s.readyChanged()) && since.Sub(s.readyChanged()) <= outageSpread
-	s.hasCome(r.Disturbed.Add(s.deadline())) // see isDisturbed
-	return !booted && since.After(r.Recovered) && (!s.sick || since.After(r.Started)) && s.isUnwell(p)
+	s.hasCome(r.Disturbed.Add(s.deadline())) // sets the timer that isDisturbed needs
+	return !booted && since.After(r.Recovered) && (!s.sick || since.After(r.Started))
 }
 
 // isDisturbed reports whether old pods witness an outage that concerns the update. One pod is not enough if there are more, because

@@ -43,8 +43,8 @@ func (s *observed) pointsAtNode() bool {
 	return s.isUntouched() || s.isReplaceable() || s.works() && s.updated != nil && waitsToStart(s.updated.Object)
 }
 
-// canTolerate reports whether Record.Tolerated can take all tolerable nodes. It takes a canary only if it has no other
-// node, and another canary is available.
+// canTolerate reports whether Record.Tolerated can take all tolerable nodes. It takes a canary only as its first entry,
+// and only if another canary is available.
 func (a *advance) canTolerate() bool {
 	r, added := &a.next, a.nodes.details[isTolerable]
 	canaries := a.nodes.members() + a.nodes.spares() - a.nodes.details[isSickSpare]

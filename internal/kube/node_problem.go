@@ -18,7 +18,8 @@ func NodeProblem(pod *corev1.Pod) string {
 			messages = append(messages, c.State.Waiting.Message)
 		}
 	}
-	switch says := func(words string) bool { return strings.Contains(strings.Join(messages, " "), words) }; {
+	text := strings.Join(messages, " ")
+	switch says := func(words string) bool { return strings.Contains(text, words) }; {
 	case says("no space left on device"), says("[DiskPressure]"), says("low on resource: ephemeral-storage"):
 		return FullDisk
 	case says("The node had condition"), says("The node was low on resource"):

@@ -11,7 +11,8 @@
 //     Restarts count however old they are.
 //   - An updated pod that cannot start is broken only after one minute, or after the deadline if that is shorter. It gets the whole
 //     deadline if the error of a pull names the network or the registry.
-//   - An updated pod gets a new deadline when its node shuts down, goes down, boots or joins.
+//   - An updated pod gets a new deadline when its node shuts down, goes down, boots or joins. It gets none for Ready=False if it has
+//     restarted twice, and has not been ready for a deadline already.
 //   - A node is reached if it has an updated pod. A node without a pod is reached if it should run one, or was chosen as a canary.
 //     Taints do not matter. A node is not reached if it has been down since before the attempt, or went down with its untouched
 //     old pod, or with a pod that came before its turn and never ran. Reached nodes count for every limit and percentage.

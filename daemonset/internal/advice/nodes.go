@@ -59,7 +59,7 @@ func (s *Situation) helpFormat(reason rollout.Reason) string {
 	case rollout.NodeLost:
 		return "These nodes went down after the update had reached them: %s. Repair them. "
 	case rollout.CauseUnclear:
-		return "These nodes went down in an outage, so the update waits until they return or are removed: %s. "
+		return "These nodes went down in an outage, or their pods fail together with old pods: %s. The update waits for them. "
 	case rollout.PullFailed:
 		return "These nodes do not get the new images, so their old pods stay: %s. "
 	case rollout.StuckTerminating:
