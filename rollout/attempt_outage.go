@@ -58,10 +58,10 @@ func (s *observed) canWitness() bool {
 	return compares && s.works() && s.isUntouched() && s.hasStableHash(s.outdated) && !s.wasSick()
 }
 
-// isWitness reports whether the node can witness an outage, and its pod is unwell. It is false if the node has just booted, or was
-// sick before the attempt.
+// isWitness reports whether the outdated pod is unwell, on a node that can witness an outage. It is false if the node has just booted,
+// or was sick before the attempt.
 func (s *observed) isWitness() bool {
-	if !s.canWitness() || !s.isUnwell(s.outdated) {
+	if !s.isUnwell(s.outdated) {
 		return false
 	}
 	r, p, since := &s.attempt.Record, s.outdated, ReadyChanged(s.outdated.Object)
