@@ -283,7 +283,7 @@ func newGate() *gate { return &gate{open: true, releases: true, prepared: map[st
 
 func (g *gate) step(_ context.Context, s steering.GateStep) (bool, error) {
 	if !s.Release {
-		g.prepared[s.Node] = g.open && g.err == nil
+		g.prepared[s.Node] = g.prepared[s.Node] || g.open && g.err == nil // a repeated step does not undo its work
 		return g.open, g.err
 	}
 	if g.releases {
