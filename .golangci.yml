@@ -210,10 +210,10 @@ linters:
       - path: ^(daemonset/policy_(next|method)|rollout/(record|released)_test)\.go$
         linters: [staticcheck]
         text: Only package daemonset needs it
-      # dump.ForHash and FieldsV1.Raw are deprecated in v0.37. The libraries also support v0.35, which has no replacement for them.
+      # dump.ForHash is deprecated in v0.37. The libraries also support v0.35, which has no replacement for it.
       - path-except: ^examples/
         linters: [staticcheck]
-        text: '^SA1019: .*(/util/dump\.ForHash|v1\.FieldsV1\)\.Raw) is deprecated'
+        text: '^SA1019: .*/util/dump\.ForHash is deprecated'
       # A command has a clock, a context and an output of its own.
       - path: ^examples/
         linters: [forbidigo]

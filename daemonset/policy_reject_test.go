@@ -250,7 +250,8 @@ func TestOnlyRollbackWithKeepSpecRejects(t *testing.T) {
 }
 
 func TestRollbackNamesTheDeployTool(t *testing.T) {
-	template := &metav1.FieldsV1{Raw: []byte(`{"f:spec":{"f:template":{}}}`)}
+	template := &metav1.FieldsV1{}
+	require.NoError(t, template.UnmarshalJSON([]byte(`{"f:spec":{"f:template":{}}}`)))
 	for manager, operation := range map[string]metav1.ManagedFieldsOperationType{"helm": "Apply", "kubectl-set": "Update"} {
 		l := newTimeline(t, 4, 1, careful)
 		l.edit(func(ds *appsv1.DaemonSet) {

@@ -31,8 +31,12 @@ func TestImporterVersions(t *testing.T) {
 	t.Setenv("GOWORK", "off")
 	checkout, err := filepath.Abs("../..")
 	require.NoError(t, err)
-	for _, version := range []string{"v0.35.0", "v0.36.0", "v0.37.2"} {
+	for _, tt := range []struct{ version, toolchain string }{{"v0.35.0", ""}, {"v0.36.0", ""}, {"v0.37.2", ""}, {"v0.38.0", "go1.27.3"}} {
+		version := tt.version
 		t.Run(version, func(t *testing.T) {
+			if tt.toolchain != "" {
+				t.Setenv("GOTOOLCHAIN", tt.toolchain)
+			}
 			dir := t.TempDir()
 			run := func(args ...string) string {
 				t.Helper()
@@ -49,7 +53,7 @@ func TestImporterVersions(t *testing.T) {
 				"-replace=github.com/daemonplan/daemonplan="+checkout,
 				"-replace=github.com/daemonplan/daemonplan/clusterapi/clientgo="+filepath.Join(checkout, "clusterapi", "clientgo"))
 			run("mod", "tidy")
-			run("run", ".", "v0.35", "v0.36", "v0.37", "digests")
+			run("run", ".", "v0.35", "v0.36", "v0.37", "v0.38", "digests")
 			require.Equal(t, version, strings.TrimSpace(run("list", "-m", "-f", "{{.Version}}", "k8s.io/client-go")))
 		})
 	}

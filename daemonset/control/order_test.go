@@ -31,7 +31,10 @@ const (
 
 func managedBy(manager string, operation metav1.ManagedFieldsOperationType, fields string) edit {
 	return func(o *daemonset.Objects) {
-		entry := metav1.ManagedFieldsEntry{Manager: manager, Operation: operation, FieldsV1: &metav1.FieldsV1{Raw: []byte(fields)}}
+		entry := metav1.ManagedFieldsEntry{Manager: manager, Operation: operation, FieldsV1: &metav1.FieldsV1{}}
+		if err := entry.FieldsV1.UnmarshalJSON([]byte(fields)); err != nil {
+			panic(err)
+		}
 		o.DaemonSet.ManagedFields = append(o.DaemonSet.ManagedFields, entry)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/internal/hashtext"
 )
 
 var (
@@ -90,6 +91,25 @@ func (r result) namesIn(file string) []renaming {
 		}
 	}
 	return names
+}
+
+// hashAdvice explains hashes that an upgrade can have changed, if neither a digest nor a known template decides that.
+func (r result) hashAdvice(file string) string {
+	names := r.namesIn(file)
+	ours := slices.DeleteFunc(hashesOnlyIn(r.text, file+r.fixture), func(hash string) bool {
+		return slices.ContainsFunc(names, func(n renaming) bool { return n.ours == hash })
+	})
+	if len(ours) == 0 || len(hashesOnlyIn(file, r.text+r.fixture)) == len(names) || revisionDigest.MatchString(file) {
+		return ""
+	}
+	const update = "run UPDATE_GOLDEN=1 go test ./..., and check that only hashes change.\n"
+	const cause = "The hash %s is not in the file. A template has changed, or the version of k8s.io/api, on which hashes depend.\n"
+	if _, known := originOf(ours[0]); !known {
+		return fmt.Sprintf(cause+"plantest cannot tell, because it has not seen the template. "+
+			"Pass each DaemonSet to plantest.Snapshot first, or "+update, ours[0])
+	}
+	return fmt.Sprintf(cause+"plantest converts the hashes of v0.%d to v0.%d, except with a quantity of 100Ti or more. "+
+		"After another upgrade, "+update, ours[0], hashtext.Oldest, hashtext.Newest)
 }
 
 func hashesOnlyIn(text, other string) []string {

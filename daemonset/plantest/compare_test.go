@@ -103,3 +103,33 @@ func TestGoldenFolder(t *testing.T) {
 		}
 	}
 }
+
+// The hashes are those that k8s.io/api v0.37.2 and v0.38.0 compute.
+func TestFilesWithoutDigestsMatchAcrossV038(t *testing.T) {
+	t.Setenv("UPDATE_GOLDEN", "")
+	memory := []plantest.DaemonSetOption{plantest.Request("memory", "128Mi")}
+	for hash, options := range map[string][]plantest.DaemonSetOption{"85cbb55596": nil, "66fb84645b": nil, "d9b59bc58": memory} {
+		file := filepath.Join(t.TempDir(), "revision.txt")
+		require.NoError(t, os.WriteFile(file, []byte("revision "+hash+"\n"), 0o600))
+		plan := plantest.Compute(t, plantest.Snapshot(plantest.DaemonSet("demo/agent", options...)))
+		plantest.GoldenText(t, file, "revision "+plan.Revision.Hash+"\n")
+	}
+}
+
+func TestFailureExplainsOtherHashes(t *testing.T) {
+	t.Setenv("UPDATE_GOLDEN", "")
+	known := plantest.Compute(t, plantest.Snapshot(plantest.DaemonSet("demo/agent"))).Revision.Hash
+	for _, tt := range []struct{ name, file, got, want string }{
+		{"unknown template", "5566778899", "9988776655", "Pass each DaemonSet to plantest.Snapshot first, or run UPDATE_GOLDEN=1 go test"},
+		{"unknown version", "5566778899", known, "After another upgrade, run UPDATE_GOLDEN=1 go test"},
+		{"another difference", "66fb84645b one", known + " two", ""},
+		{"one more revision", "none", known, ""},
+	} {
+		file, got := filepath.Join(t.TempDir(), "a"), &recorder{}
+		require.NoError(t, os.WriteFile(file, []byte(tt.file), 0o600))
+		plantest.GoldenText(got, file, tt.got)
+		require.Len(t, got.errors, 1, tt.name)
+		require.Contains(t, got.errors[0], tt.want, tt.name)
+		require.Equal(t, tt.want != "", strings.Contains(got.errors[0], "k8s.io/api"), tt.name)
+	}
+}

@@ -39,7 +39,7 @@ func must(t T, err error) {
 // The values 0, f, false, n, no and off count as not set.
 // Review the changes before you commit them, because a changed file is changed behaviour.
 //
-// Revision hashes depend on the version of k8s.io/api. A hash in the file also matches if v0.35, v0.36 or v0.37 computes it
+// Revision hashes depend on the version of k8s.io/api. A hash in the file also matches if one of v0.35 to v0.38 computes it
 // for the same template. Golden also writes a digest of each template, so that the file matches in later versions too.
 // Without digests, a changed template can pass if the text of the plan stays the same.
 // To add the digests to an older file, delete it and write it again.
@@ -49,7 +49,7 @@ func Golden(t T, file string, plan daemonset.Plan) {
 }
 
 // GoldenText does the same as [Golden] for any text, for example of a simulation.
-// It writes the text without digests, so hashes match only across v0.35 to v0.37 of k8s.io/api.
+// It writes the text without digests, so hashes match only across v0.35 to v0.38 of k8s.io/api.
 //
 // To match a hash of another version, it can need the template. It knows the templates that [DaemonSet], [Pod], [Snapshot],
 // [Load], [Compute] and [Golden] have seen. If you build or change a DaemonSet yourself, pass it to one of them first.
@@ -77,7 +77,7 @@ func (r result) check(t T, file string) {
 	case missing:
 		t.Fatalf("plantest: %s does not exist; UPDATE_GOLDEN=1 writes it", file)
 	default:
-		t.Errorf("%s differs (- file, + test); UPDATE_GOLDEN=1 writes it:\n%s", file, diff)
+		t.Errorf("%s differs (- file, + test); UPDATE_GOLDEN=1 writes it:\n%s%s", file, diff, r.hashAdvice(want))
 	}
 }
 

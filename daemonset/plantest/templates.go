@@ -8,9 +8,9 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/util/dump"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/internal/hashtext"
 )
 
 // origins contains the origin of the hashes of all templates that this package has seen.
@@ -33,7 +33,7 @@ func remember(template *corev1.PodTemplateSpec) {
 	if json.Unmarshal([]byte(jsonOf(template)), decoded) != nil {
 		return
 	}
-	text := dump.ForHash(*decoded)
+	text := hashtext.Of(*decoded)
 	for _, salt := range salts() {
 		origins.Store(hashOf(text+salt), origin{decoded, salt})
 	}

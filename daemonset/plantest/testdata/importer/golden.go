@@ -2,9 +2,12 @@
 package main
 
 import (
+	_ "embed"
 	"fmt"
 	"log"
 	"os"
+	"reflect"
+	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -14,7 +17,12 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset/plantest"
 )
 
-// spec uses every type whose fields differ between the versions.
+// everyStruct is a PodSpec with each struct of v0.35, and with quantities in all formats.
+//
+//go:embed every-struct.json
+var everyStruct string
+
+// spec uses every type whose fields differ between v0.35 and v0.37.
 const spec = `
 containers:
 - name: agent
@@ -82,6 +90,11 @@ var cases = map[string]func(t plantest.T, file string, n int){
 		o.Revisions = append(o.Revisions, plan(o).Revisions[0].Revision)
 		plantest.Golden(t, file, plan(o))
 	},
+	"every-struct": func(t plantest.T, file string, n int) {
+		ds := version(40+n, everyStruct)
+		plantest.Snapshot(ds)
+		plantest.GoldenText(t, file, plan(daemonset.Objects{DaemonSet: ds}).Revision.Hash+"\n")
+	},
 	"own-text": func(t plantest.T, file string, n int) {
 		var text string
 		for i := range 4 {
@@ -92,14 +105,21 @@ var cases = map[string]func(t plantest.T, file string, n int){
 	},
 }
 
-// checkGoldenFiles checks the folders in the arguments. The first release wrote those that have the name of a version.
+// checkGoldenFiles checks the folders in the arguments. Those with the name of a version have no digests, as in the first release.
 func checkGoldenFiles() {
+	_, since38 := reflect.TypeFor[corev1.PodSpec]().FieldByName("PodNetwork")
 	for _, folder := range os.Args[1:] {
 		for name, run := range cases {
 			var right, wrong output
 			file := folder + "/" + name + ".txt"
 			os.Setenv("UPDATE_GOLDEN", "")
 			run(&right, file, 0)
+			if name == "own-text" && since38 != (folder == "v0.38") { // only the template could tell
+				if !strings.Contains(string(right), "Pass each DaemonSet to plantest.Snapshot first, or run UPDATE_GOLDEN=1") {
+					log.Fatalf("%s lacks the advice: %s", file, right)
+				}
+				continue
+			}
 			run(&wrong, file, 1)
 			os.Setenv("UPDATE_GOLDEN", "1")
 			run(&right, file, 0)
