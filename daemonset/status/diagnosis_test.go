@@ -45,11 +45,13 @@ func podEvent(text string, last time.Duration) step {
 	return warning(corev1.ObjectReference{Kind: "Pod", Name: "p", UID: "p"}, text, last, last)
 }
 
-func rejections(n int) step {
+func rejections(n int) step { return rejectionsFor("OutOfcpu: no cpu", n) }
+
+func rejectionsFor(text string, n int) step {
 	return func(o *daemonset.Objects) {
 		for i := range n {
 			age := time.Duration(1+15*i) * minute
-			warning(corev1.ObjectReference{Kind: "Pod", Name: fmt.Sprint("agent-bbbb", i)}, "OutOfcpu: no cpu", age, age)(o)
+			warning(corev1.ObjectReference{Kind: "Pod", Name: fmt.Sprint("agent-bbbb", i)}, text, age, age)(o)
 		}
 	}
 }
@@ -199,6 +201,9 @@ func TestDiagnosis(t *testing.T) {
 		{"rejections with a young pod", []step{rejections(3), pending, young}, "Stalled Failing (OutOfcpu)"},
 		{"rejections with a failed pod", []step{failedPods, rejected, young}, "Stalled Failing (OutOfcpu)"},
 		{"rejected pod stays", []step{rejected}, "Stalled Failing (OutOfcpu)"},
+		{"no limit for pids", []step{rejectionsFor("PerPodPIDLimitNotSupported: x", 3), noPod}, "Stalled Failing (PerPodPIDLimitNotSupported)"},
+		{"no OCI profiles", []step{rejectionsFor("SecurityProfileOCIUnsupported: x", 3), noPod}, "Stalled Failing (SecurityProfileOCIUnsupported)"},
+		{"a refused profile", []step{rejectionsFor("SecurityProfileRejected: x", 3), noPod}, "Stalled Failing (SecurityProfileRejected)"},
 		{"two rejections", []step{rejections(2), noPod}, "Progressing"},
 		{"network agent", []step{noNetwork, hostNetwork, loop}, "Stalled CrashLoop (OOMKilled)"},
 		{"network agent on a tainted node", []step{noNetwork, hostNetwork, loop, func(o *daemonset.Objects) { plantest.Taint(corev1.TaintNodeNotReady + ":NoSchedule")(o.Nodes[0]) }}, "Stalled CrashLoop (OOMKilled)"},

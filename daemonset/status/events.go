@@ -110,13 +110,14 @@ func (e *evaluation) addEvent(v event) {
 	}
 }
 
-// endsPod reports whether the kubelet of Kubernetes v1.37.2 rejects or evicts a pod with this reason.
+// endsPod reports whether the kubelet of Kubernetes v1.38 rejects or evicts a pod with this reason.
 func endsPod(reason string) bool {
 	return strings.HasPrefix(reason, "OutOf") || slices.Contains([]string{
 		"Evicted", "Preempting", "NodeAffinity", "NodeName", "NodePorts", "TaintToleration", "NodeShutdown", "AppArmor", "SysctlForbidden",
 		"TopologyAffinityError", "SMTAlignmentError", "UnexpectedAdmissionError", "InvalidNodeInfo", "VolumeAttachmentLimitExceeded",
 		"PodOSNotSupported", "PodOSSelectorNodeLabelDoesNotMatch", "PodFeatureUnsupported", "PodLevelResourcesNotSupported",
 		"InitContainerRestartPolicyForbidden", "SupplementalGroupsPolicyNotSupported", "UnknownReason", "UnexpectedPredicateFailureType",
+		"PerPodPIDLimitNotSupported", "SecurityProfileOCIUnsupported", "SecurityProfileRejected",
 	}, reason)
 }
 

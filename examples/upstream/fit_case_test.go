@@ -23,7 +23,7 @@ type fitCase struct {
 	others   []*corev1.Pod
 	volumes  upstream.Claims
 
-	critical, notAdmitted, beyond, negativeOther bool // see knownDifferences
+	critical, notAdmitted, beyond, negativeOther, overheadInTotals bool // see knownDifferences
 }
 
 // generator creates random cases.
@@ -77,6 +77,12 @@ func (g generator) addKnownDifference(c *fitCase) {
 		if len(c.others) > 0 {
 			c.negativeOther = true
 			c.others[0].Spec.Containers[0].Resources.Requests = corev1.ResourceList{corev1.ResourceCPU: amountOf("-8")}
+		}
+	case 10, 11, 12, 13, 14, 15:
+		if len(c.others) > 0 {
+			total, other := corev1.ResourceList{corev1.ResourceCPU: amountOf("8")}, c.others[0]
+			c.overheadInTotals, other.Spec.Overhead = true, corev1.ResourceList{corev1.ResourceCPU: amountOf("1")}
+			other.Status.AllocatedResources, other.Status.Resources = total, &corev1.ResourceRequirements{Requests: total.DeepCopy()}
 		}
 	}
 }
@@ -289,7 +295,7 @@ func (g generator) other(i int) *corev1.Pod {
 		p.Status.ContainerStatuses = g.statuses(p.Spec.Containers)
 		p.Status.InitContainerStatuses = g.statuses(p.Spec.InitContainers)
 	}
-	if g.oneIn(6) {
+	if g.oneIn(6) && p.Spec.Overhead == nil { // see addKnownDifference
 		p.Status.AllocatedResources = g.resources()
 		p.Status.Resources = &corev1.ResourceRequirements{Requests: g.resources()}
 	}

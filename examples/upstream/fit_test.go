@@ -47,6 +47,11 @@ var knownDifferences = []knownDifference{
 		why:     "a negative request of another pod counts as zero; the scheduler adds it to the free resources",
 		applies: func(c *fitCase) bool { return c.negativeOther },
 	},
+	{
+		name:    "overhead",
+		why:     "the totals in the status of a pod include its overhead, as in v1.38; this scheduler adds it again",
+		applies: func(c *fitCase) bool { return c.overheadInTotals },
+	},
 }
 
 // TestFitLikeStockScheduler compares the findings of placement/fit with the filters of the stock scheduler. It also compares

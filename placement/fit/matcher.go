@@ -6,17 +6,22 @@
 //
 // Callers need it if they schedule their pods without kube-scheduler, or if they ask how many pods
 // fit. The answers are those of the DaemonSet controller in Kubernetes v1.12, which scheduled its
-// own pods. Resources, host ports and volumes are counted as in the scheduler of Kubernetes
-// v1.37.2.
+// own pods. Host ports and volumes are counted as in the scheduler of Kubernetes v1.37.2.
+//
+// Requests and declared features follow v1.38, whatever the version of the cluster. The overhead of a RuntimeClass thus counts
+// once, although the scheduler of v1.37.2 counts it twice for a running pod. Limits for swap and pids are no requests.
 //
 // Node pressure has the same effect as in the kubelet of v1.37.2. It never prevents a critical pod. Disk and PID pressure
 // prevent all other pods. Memory pressure prevents only best-effort pods that do not tolerate it, and daemon pods tolerate
 // it by default. For ordinary pods, set [placement.Options.NoDaemonTolerations] and [Options.CriticalResources].
 //
 // The node must have the operating system of spec.os, if it names its own in its status or in the label kubernetes.io/os.
-// It must declare the features for restart rules with RestartAllContainers, for hostNetwork with hostUsers false, and for
-// bindMountOptions. An old kubelet declares none, so the scheduler refuses its node for such pods.
-// A program that is built with k8s.io/api before v0.37 does not see bindMountOptions, and so does not check that feature.
+// It must declare a feature for each of these, and an old kubelet declares none:
+//
+//   - restart rules with RestartAllContainers, and hostNetwork with hostUsers false
+//   - a pod certificate with an ML-DSA key, a limit for pids, and the seccomp type OCI
+//   - bindMountOptions, which a program sees only if it is built with k8s.io/api v0.37 or later
+//   - cgroupOptions, hostCgroupNamespace and the podNetwork Isolated, which need k8s.io/api v0.38
 //
 // # Unknown answers
 //

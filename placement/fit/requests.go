@@ -6,10 +6,12 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
+
+	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
 // Requests returns the requests of a new pod with this spec, including its overhead and one of the
-// resource "pods". It counts like the scheduler of Kubernetes v1.37.2. A nil spec means an empty
+// resource "pods". It counts like the scheduler of Kubernetes v1.38. A nil spec means an empty
 // one. The caller owns the result.
 func Requests(spec *corev1.PodSpec) corev1.ResourceList {
 	if spec == nil {
@@ -21,8 +23,9 @@ func Requests(spec *corev1.PodSpec) corev1.ResourceList {
 // podRequests returns the requests of pod. While the kubelet resizes a pod in place, its status can
 // increase them.
 func podRequests(pod *corev1.Pod) corev1.ResourceList {
-	requests := containerRequests(&pod.Spec, specRequests)
+	requests := containerRequests(&pod.Spec, kube.ContainerRequests)
 	podLevel := podLevelRequests(pod.Spec.Resources, requests)
+	add(requests, kube.DeviceRequests(&pod.Status))
 	resizeContainers(pod, requests)
 	resizePod(pod, podLevel)
 	maps.Copy(requests, podLevel.DeepCopy())
@@ -57,17 +60,6 @@ func isSidecar(initContainer *corev1.Container) bool {
 	return initContainer.RestartPolicy != nil && *initContainer.RestartPolicy == corev1.ContainerRestartPolicyAlways
 }
 
-// specRequests returns the requests of a container. Like the API server, it uses the limit of a
-// resource that has no request.
-func specRequests(container *corev1.Container) corev1.ResourceList {
-	requests := maps.Clone(container.Resources.Limits)
-	if requests == nil {
-		return container.Resources.Requests
-	}
-	maps.Copy(requests, container.Resources.Requests)
-	return requests
-}
-
 // podLevelRequests returns the requests of the pod as a whole, which replace those of its
 // containers. Like the API server, it derives missing requests from the limits of the pod and the
 // requests of its containers.
@@ -95,9 +87,7 @@ func podLevelRequests(pod *corev1.ResourceRequirements, containers corev1.Resour
 
 // keepPodLevel removes the resources that a pod cannot request as a whole.
 func keepPodLevel(requests corev1.ResourceList) {
-	maps.DeleteFunc(requests, func(name corev1.ResourceName, _ resource.Quantity) bool {
-		return name != corev1.ResourceCPU && name != corev1.ResourceMemory && !isHugePages(name)
-	})
+	maps.DeleteFunc(requests, func(name corev1.ResourceName, _ resource.Quantity) bool { return !kube.IsPodLevel(name) })
 }
 
 func names(list corev1.ResourceList) []corev1.ResourceName { return slices.Sorted(maps.Keys(list)) }

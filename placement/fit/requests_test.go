@@ -1,6 +1,8 @@
 package fit_test
 
 import (
+	"maps"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -127,5 +129,60 @@ func TestResize(t *testing.T) {
 			pod.Status = tt.status
 			assert.Equal(t, tt.want, usedBy(pod)["cpu"], tt.why)
 		})
+	}
+}
+
+// The kubelet includes the overhead of a RuntimeClass in the totals that it reports.
+func TestOverheadCountsOnce(t *testing.T) {
+	totals := func(cpu string) corev1.PodStatus {
+		return corev1.PodStatus{AllocatedResources: list("cpu", cpu), Resources: &corev1.ResourceRequirements{Requests: list("cpu", cpu)}}
+	}
+	podLevel := &corev1.ResourceRequirements{Requests: list("cpu", "2")}
+	for _, tt := range []struct {
+		name   string
+		pod    *corev1.ResourceRequirements
+		status corev1.PodStatus
+		want   string
+	}{
+		{"no totals yet", nil, corev1.PodStatus{}, "1500m"},
+		{"running", nil, totals("1500m"), "1500m"},
+		{"shrinking", nil, totals("3"), "3"},
+		{"growing", nil, totals("100m"), "1500m"},
+		{"pod level", podLevel, totals("2500m"), "2500m"},
+		{"pod level, only allocated", podLevel, corev1.PodStatus{AllocatedResources: list("cpu", "4")}, "4"},
+	} {
+		pod := container("sandboxed", "cpu", "1")
+		pod.Spec.Overhead, pod.Spec.Resources, pod.Status = list("cpu", "500m"), tt.pod, tt.status
+		before := pod.DeepCopy()
+		assert.Equal(t, tt.want, usedBy(pod)["cpu"], tt.name)
+		assert.Equal(t, before, pod, tt.name)
+	}
+}
+
+func TestSwapAndPIDLimitsAreNoRequests(t *testing.T) {
+	limits := corev1.ResourceRequirements{Limits: list("cpu", "1", "swap", "1Gi", "pids", "100")}
+	for name, spec := range map[string]*corev1.PodSpec{
+		"container":      {Containers: []corev1.Container{{Resources: limits}}},
+		"init container": {InitContainers: []corev1.Container{{Resources: limits}}},
+		"pod":            {Resources: &limits},
+	} {
+		assert.ElementsMatch(t, []corev1.ResourceName{"cpu", "pods"}, slices.Collect(maps.Keys(fit.Requests(spec))), name)
+	}
+	spec := corev1.PodSpec{Containers: []corev1.Container{{Resources: limits}}}
+	n := node("a", nil)
+	n.Status.Allocatable = list("cpu", "1", "pods", "1")
+	assert.Empty(t, fit.NewMatcher(&spec, fit.Options{}).Evaluate(n, nil).Findings)
+}
+
+func TestClaimsCanUseCPU(t *testing.T) {
+	const extra = `extraNodeAllocatableResources: [{containerName: c, requests: {cpu: 1}}, {containerName: "", requests: {cpu: 2}}]`
+	for status, want := range map[string]string{
+		"": "3",
+		"containerStatuses: [{name: c, allocatedResources: {cpu: 2}}]":  "4",
+		"allocatedResources: {cpu: 3}\nresources: {requests: {cpu: 3}}": "3", // the totals include them
+	} {
+		pod := container("a", "cpu", "1")
+		decodeOrSkip(t, extra+"\n"+status, &pod.Status)
+		assert.Equal(t, want, usedBy(pod)["cpu"], status)
 	}
 }

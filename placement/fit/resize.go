@@ -1,9 +1,13 @@
 package fit
 
-import corev1 "k8s.io/api/core/v1"
+import (
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/daemonplan/daemonplan/internal/kube"
+)
 
 // While the kubelet resizes a pod in place, the spec, the allocated resources and the running
-// containers have different requests. The scheduler of Kubernetes v1.37.2 counts the largest of
+// containers have different requests. The scheduler of Kubernetes v1.38 counts the largest of
 // them. It ignores the spec if the resize is infeasible.
 
 // resizeContainers updates the requests of the containers, which come from the spec.
@@ -13,8 +17,7 @@ func resizeContainers(pod *corev1.Pod, requests corev1.ResourceList) {
 		clear(requests)
 	}
 	if status.AllocatedResources != nil && status.Resources != nil && status.Resources.Requests != nil {
-		raise(requests, status.AllocatedResources)
-		raise(requests, status.Resources.Requests)
+		raise(requests, reportedTotals(pod))
 		return
 	}
 	allocated := func(container *corev1.Container) corev1.ResourceList {
@@ -24,7 +27,7 @@ func resizeContainers(pod *corev1.Pod, requests corev1.ResourceList) {
 		if infeasible {
 			return nil
 		}
-		return specRequests(container)
+		return kube.ContainerRequests(container)
 	}
 	running := func(container *corev1.Container) corev1.ResourceList {
 		if s := containerStatus(status, container.Name); s != nil && s.Resources != nil && s.Resources.Requests != nil {
@@ -32,21 +35,40 @@ func resizeContainers(pod *corev1.Pod, requests corev1.ResourceList) {
 		}
 		return allocated(container)
 	}
-	raise(requests, containerRequests(&pod.Spec, allocated))
+	total := containerRequests(&pod.Spec, allocated)
+	add(total, kube.DeviceRequests(status))
+	raise(requests, total)
 	raise(requests, containerRequests(&pod.Spec, running))
 }
 
 // resizePod updates the requests of the pod as a whole, which come from the spec.
 func resizePod(pod *corev1.Pod, requests corev1.ResourceList) {
-	if len(requests) == 0 || pod.Status.Resources == nil {
+	if len(requests) == 0 || pod.Status.Resources == nil && pod.Status.AllocatedResources == nil {
 		return
 	}
 	if isResizeInfeasible(&pod.Status) {
 		clear(requests)
 	}
-	raise(requests, pod.Status.Resources.Requests)
-	raise(requests, pod.Status.AllocatedResources)
+	raise(requests, reportedTotals(pod))
 	keepPodLevel(requests)
+}
+
+// reportedTotals returns the largest requests that the kubelet reports for the whole pod, without the overhead that they include.
+// The scheduler of Kubernetes v1.37.2 does not subtract it, and so counts it twice.
+func reportedTotals(pod *corev1.Pod) corev1.ResourceList {
+	totals := corev1.ResourceList{}
+	raise(totals, pod.Status.AllocatedResources)
+	if pod.Status.Resources != nil {
+		raise(totals, pod.Status.Resources.Requests)
+	}
+	for _, name := range names(totals) {
+		total := totals[name]
+		if total.Sub(pod.Spec.Overhead[name]); total.Sign() < 0 {
+			total.Set(0)
+		}
+		totals[name] = total
+	}
+	return totals
 }
 
 func isResizeInfeasible(status *corev1.PodStatus) bool {

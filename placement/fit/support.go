@@ -2,12 +2,13 @@ package fit
 
 import (
 	"cmp"
-	"reflect"
 	"slices"
 	"strconv"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/placement"
 	"github.com/daemonplan/daemonplan/placement/internal/text"
 )
@@ -27,20 +28,30 @@ func neededSystems(spec *corev1.PodSpec, labels map[string]string) []need {
 	return needs
 }
 
-// neededFeatures returns the features that a node must declare in Kubernetes v1.37.2. None of them has a last version yet.
+// neededFeatures returns the features that a node must declare in Kubernetes v1.38. None of them has a last version yet.
 // The other features of that version concern running pods or resource claims.
 func neededFeatures(spec *corev1.PodSpec) []need {
 	var needs []need
+	require := func(name, field string, needed bool) {
+		if needed {
+			needs = append(needs, need{name, field})
+		}
+	}
 	containers := slices.Concat(spec.InitContainers, spec.Containers)
-	if slices.ContainsFunc(containers, restartsAll) {
-		needs = append(needs, need{"RestartAllContainersOnContainerExits", "spec.containers.restartPolicyRules"})
+	isSet := func(path string) bool {
+		return slices.ContainsFunc(containers, func(c corev1.Container) bool { return kube.Field(c, path).IsValid() })
 	}
-	if spec.HostNetwork && spec.HostUsers != nil && !*spec.HostUsers {
-		needs = append(needs, need{"UserNamespacesHostNetworkSupport", "spec.hostUsers"})
-	}
-	if slices.ContainsFunc(containers, hasBindMountOptions) {
-		needs = append(needs, need{"VolumeBindMountOptions", "spec.containers.volumeMounts"})
-	}
+	_, limitsPIDs := cmp.Or(spec.Resources, &corev1.ResourceRequirements{}).Limits["pids"]
+
+	require("RestartAllContainersOnContainerExits", "spec.containers.restartPolicyRules", slices.ContainsFunc(containers, restartsAll))
+	require("UserNamespacesHostNetworkSupport", "spec.hostUsers", spec.HostNetwork && spec.HostUsers != nil && !*spec.HostUsers)
+	require("VolumeBindMountOptions", "spec.containers.volumeMounts", slices.ContainsFunc(containers, hasBindMountOptions))
+	require("PodCertificateMLDSA", "spec.volumes.projected", slices.ContainsFunc(spec.Volumes, hasMLDSAKey))
+	require("PerPodPIDLimit", "spec.resources.limits", limitsPIDs)
+	require("CgroupOptions", "spec.containers.securityContext.cgroupOptions", isSet(".SecurityContext.CgroupOptions.MountMode"))
+	require("CgroupNamespacesSupport", "spec.containers.hostCgroupNamespace", isSet(".HostCgroupNamespace"))
+	require("NetworkIsolatedPods", "spec.podNetwork", kube.Field(spec, ".PodNetwork").String() == "Isolated")
+	require("SecurityProfileOCI", "spec.securityContext.seccompProfile", hasOCIProfile(*spec) || slices.ContainsFunc(containers, hasOCIProfile))
 	return needs
 }
 
@@ -50,12 +61,21 @@ func restartsAll(c corev1.Container) bool {
 	})
 }
 
-// hasBindMountOptions uses reflection, because k8s.io/api has the field only since v0.37.
 func hasBindMountOptions(c corev1.Container) bool {
 	return slices.ContainsFunc(c.VolumeMounts, func(mount corev1.VolumeMount) bool {
-		options := reflect.ValueOf(mount).FieldByName("BindMountOptions")
-		return options.Kind() == reflect.Slice && options.Len() > 0
+		options := kube.Field(mount, ".BindMountOptions")
+		return options.IsValid() && options.Len() > 0
 	})
+}
+
+func hasMLDSAKey(v corev1.Volume) bool {
+	return v.Projected != nil && slices.ContainsFunc(v.Projected.Sources, func(source corev1.VolumeProjection) bool {
+		return source.PodCertificate != nil && strings.HasPrefix(source.PodCertificate.KeyType, "MLDSA")
+	})
+}
+
+func hasOCIProfile[T corev1.PodSpec | corev1.Container](of T) bool {
+	return kube.Field(of, ".SecurityContext.SeccompProfile.Type").String() == "OCI"
 }
 
 // checkSupport returns a finding for each operating system and feature that the pod needs in vain.

@@ -1,11 +1,15 @@
 package fit_test
 
 import (
+	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/yaml"
 
 	"github.com/daemonplan/daemonplan/internal/ptr"
+	"github.com/daemonplan/daemonplan/placement"
 	"github.com/daemonplan/daemonplan/placement/fit"
 )
 
@@ -31,7 +35,6 @@ func TestOperatingSystem(t *testing.T) {
 	}))
 }
 
-// The module examples/upstream tests bindMountOptions, because the field is newer than the lowest k8s.io/api.
 func TestDeclaredFeatures(t *testing.T) {
 	const restart, users = "RestartAllContainersOnContainerExits", "UserNamespacesHostNetworkSupport"
 	rule := func(action corev1.ContainerRestartRuleAction) []corev1.Container {
@@ -53,4 +56,46 @@ func TestDeclaredFeatures(t *testing.T) {
 			findings: []string{"FitUnknown: no kubelet has reported whether the node has the feature " + restart},
 		},
 	}))
+}
+
+// decodeOrSkip skips the test if this version of k8s.io/api lacks a field. The step "newest" of .ci/run has them all.
+func decodeOrSkip(t *testing.T, text string, into any) {
+	t.Helper()
+	err := yaml.UnmarshalStrict([]byte(text), into)
+	if err != nil && strings.Contains(err.Error(), "unknown field") {
+		t.Skip(err)
+	}
+	require.NoError(t, err)
+}
+
+func TestNewerFeaturesMustBeDeclared(t *testing.T) {
+	for text, want := range map[string]string{
+		"containers: [{volumeMounts: [{bindMountOptions: [noexec]}]}]":                      "VolumeBindMountOptions",
+		"containers: [{volumeMounts: [{bindMountOptions: []}]}]":                            "",
+		"volumes: [{}, {projected: {sources: [{}, {podCertificate: {keyType: MLDSA65}}]}}]": "PodCertificateMLDSA",
+		"volumes: [{projected: {sources: [{podCertificate: {keyType: ED25519}}]}}]":         "",
+		"resources: {limits: {pids: 2048}}":                                                 "PerPodPIDLimit",
+		"resources: {limits: {cpu: 1}}":                                                     "",
+		"securityContext: {seccompProfile: {type: OCI}}":                                    "SecurityProfileOCI",
+		"initContainers: [{securityContext: {seccompProfile: {type: OCI}}}]":                "SecurityProfileOCI",
+		"containers: [{securityContext: {seccompProfile: {type: RuntimeDefault}}}]":         "",
+		"containers: [{}, {securityContext: {cgroupOptions: {mountMode: ReadOnly}}}]":       "CgroupOptions",
+		"containers: [{securityContext: {cgroupOptions: {}}}]":                              "",
+		"initContainers: [{hostCgroupNamespace: false}]":                                    "CgroupNamespacesSupport",
+		"podNetwork: Isolated": "NetworkIsolatedPods",
+		"podNetwork: Default":  "",
+	} {
+		t.Run(text, func(t *testing.T) {
+			var spec corev1.PodSpec
+			decodeOrSkip(t, text, &spec)
+			matcher, n := fit.NewMatcher(&spec, fit.Options{}), node("a", nil)
+			n.Status.NodeInfo.KubeletVersion, n.Status.Allocatable = "v1.36.0", list("cpu", "1", "pods", "1")
+			if findings := matcher.Evaluate(n, nil).Findings; want != "" {
+				require.Len(t, findings, 1)
+				require.Equal(t, placement.NodeFeatureMissing, findings[0].Code)
+				n.Status.DeclaredFeatures = []string{want}
+			}
+			require.Empty(t, matcher.Evaluate(n, nil).Findings)
+		})
+	}
 }

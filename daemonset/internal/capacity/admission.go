@@ -129,10 +129,9 @@ func (a *admission) admit(template *corev1.PodSpec) *corev1.PodSpec {
 func admitContainers(containers, injected []corev1.Container, defaults corev1.ResourceList) []corev1.Container {
 	containers = slices.Clone(containers)
 	for i := range containers {
-		resources, requests := &containers[i].Resources, maps.Clone(defaults)
-		maps.Copy(requests, resources.Limits) // the API server copies limits to requests before admission
-		maps.Copy(requests, resources.Requests)
-		resources.Requests = requests
+		requests := maps.Clone(defaults)
+		maps.Copy(requests, kube.ContainerRequests(&containers[i])) // the API server copies limits to requests before admission
+		containers[i].Resources.Requests = requests
 	}
 	for _, extra := range injected {
 		if !slices.ContainsFunc(containers, func(c corev1.Container) bool { return c.Name == extra.Name }) {

@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
 // rivals leaves out the pods that cannot change the answer. Exact requests cost more time than the rest of a simulation,
@@ -26,7 +28,7 @@ func upperBound(pod *corev1.Pod, name corev1.ResourceName) float64 {
 	if name == corev1.ResourcePods {
 		return 1
 	}
-	total := request(pod.Spec.Resources, name)
+	total := request(pod.Spec.Resources, name) + amount(kube.DeviceRequests(&pod.Status), name)
 	add := func(containers []corev1.Container, statuses []corev1.ContainerStatus) {
 		for i := range containers {
 			most := request(&containers[i].Resources, name)
@@ -40,7 +42,7 @@ func upperBound(pod *corev1.Pod, name corev1.ResourceName) float64 {
 	}
 	add(pod.Spec.Containers, pod.Status.ContainerStatuses)
 	add(pod.Spec.InitContainers, pod.Status.InitContainerStatuses)
-	return max(total, amount(pod.Status.AllocatedResources, name), request(pod.Status.Resources, name)) + amount(pod.Spec.Overhead, name)
+	return max(total+amount(pod.Spec.Overhead, name), amount(pod.Status.AllocatedResources, name), request(pod.Status.Resources, name))
 }
 
 func request(r *corev1.ResourceRequirements, name corev1.ResourceName) float64 {

@@ -1,0 +1,51 @@
+package kube
+
+import (
+	"maps"
+	"reflect"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+)
+
+// ContainerRequests returns the requests that the API server gives a container: a limit also counts as a missing request.
+// Kubernetes v1.38 adds limits for swap and pids, which never do. Callers must not modify the result.
+func ContainerRequests(container *corev1.Container) corev1.ResourceList {
+	if container.Resources.Limits == nil {
+		return container.Resources.Requests
+	}
+	requests := maps.Clone(container.Resources.Limits)
+	delete(requests, "swap")
+	delete(requests, "pids")
+	maps.Copy(requests, container.Resources.Requests)
+	return requests
+}
+
+// DeviceRequests returns the CPU and memory that the scheduler has added for the resource claims of a pod, since Kubernetes v1.38.
+func DeviceRequests(status *corev1.PodStatus) corev1.ResourceList {
+	entries := Field(status, ".ExtraNodeAllocatableResources")
+	for i := 0; entries.IsValid() && i < entries.Len(); i++ {
+		if entry := entries.Index(i); entry.FieldByName("ContainerName").IsZero() { // this one is for the whole pod
+			requests, _ := entry.FieldByName("Requests").Interface().(corev1.ResourceList)
+			return requests
+		}
+	}
+	return nil
+}
+
+// IsPodLevel reports whether a pod can request a resource as a whole.
+func IsPodLevel(name corev1.ResourceName) bool {
+	return name == corev1.ResourceCPU || name == corev1.ResourceMemory || strings.HasPrefix(string(name), corev1.ResourceHugePagesPrefix)
+}
+
+// Field follows a path such as ".Spec.PodNetwork" through structs and pointers. It reads fields that the lowest supported k8s.io/api
+// lacks. The result is not valid if this version lacks a field, or a pointer is nil.
+func Field(object any, path string) reflect.Value {
+	v := reflect.Indirect(reflect.ValueOf(object))
+	for name := range strings.SplitSeq(path[1:], ".") {
+		if v.IsValid() {
+			v = reflect.Indirect(v.FieldByName(name))
+		}
+	}
+	return v
+}
