@@ -1,6 +1,9 @@
 package dump
 
-import "bytes"
+import (
+	"bytes"
+	"reflect"
+)
 
 // WholeToJSON converts a document as a whole.
 func WholeToJSON(text []byte) ([]byte, error) {
@@ -39,3 +42,7 @@ type (
 	ObjectError = objectError
 	Place       = position
 )
+
+func FieldsOf(t reflect.Type) map[string]reflect.Type { return fieldsOf(t) }
+
+func IsMisspelled(name, known string) bool { return isMisspelled(name, known) }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -70,7 +71,7 @@ func fieldsOf(t reflect.Type) map[string]reflect.Type {
 	return fields
 }
 
-// enumValues returns the values of an enum in Kubernetes v1.37.2. It is empty for other types.
+// enumValues returns the values of an enum in Kubernetes v1.38. It is empty for other types.
 func enumValues(t reflect.Type) []string {
 	if t.PkgPath() == "" {
 		return nil
@@ -88,7 +89,7 @@ func enumValues(t reflect.Type) []string {
 		"Protocol":                      "TCP UDP SCTP",
 		"PullPolicy":                    "Always IfNotPresent Never",
 		"RestartPolicy":                 "Always OnFailure Never",
-		"SeccompProfileType":            "RuntimeDefault Localhost Unconfined",
+		"SeccompProfileType":            "RuntimeDefault Localhost Unconfined OCI",
 		"TaintEffect":                   "NoSchedule PreferNoSchedule NoExecute",
 		"TerminationMessagePolicy":      "File FallbackToLogsOnError",
 		"TolerationOperator":            "Equal Exists Gt Lt",
@@ -99,18 +100,42 @@ func enumValues(t reflect.Type) []string {
 
 // describe names the mistake and the right form. The root is the type of the whole object.
 func (u unknown) describe(root reflect.Type) string {
+	const newer = " (if this is no mistake, dsplan may be older than the cluster)"
 	if u.parent == nil {
-		return fmt.Sprintf("%s: unknown value %q; want one of %s", u.path, u.name, strings.Join(enumValues(u.in), ", "))
+		return fmt.Sprintf("%s: unknown value %q; want one of %s", u.path, u.name, strings.Join(enumValues(u.in), ", ")) + newer
 	}
 	text, names := fmt.Sprintf("unknown field %q; ", u.path), slices.Sorted(maps.Keys(fieldsOf(u.in)))
-	if places := placesOf(u.name, root, ""); len(places) > 0 {
-		return text + "it belongs at " + nearest(u.path, places)
+	places := slices.DeleteFunc(placesOf(u.name, root, ""), func(place string) bool { return !isMisplaced(u.path, place) })
+	if len(places) > 0 {
+		return text + "it belongs at " + nearest(u.path, places) + newer
 	}
-	if name := nearest(u.name, names); editDistance(u.name, name) <= max(2, len(name)/3) {
-		return text + fmt.Sprintf("did you mean %q?", name)
+	if name := nearest(u.name, names); isMisspelled(u.name, name) {
+		return text + fmt.Sprintf("did you mean %q?", name) + newer
 	}
-	return text + "the fields here are " + listSome(names)
+	return text + "the fields here are " + listSome(names) + newer
 }
+
+// isMisspelled allows one wrong letter, two swapped ones, or two wrong ones after the first in a long name. More can be another word,
+// as in a field of a newer version.
+func isMisspelled(name, known string) bool {
+	letters := func(text string) string { return string(slices.Sorted(slices.Values([]byte(text)))) }
+	distance := editDistance(name, known)
+	return distance <= min(1, len(known)/4) || distance == 2 && (letters(name) == letters(known) || len(known) >= 8 && strings.EqualFold(name[:1], known[:1]))
+}
+
+// isMisplaced reports whether a field is indented too much or too little, or is below another parent with the same name.
+// Elsewhere, an equal name has another meaning.
+func isMisplaced(path, place string) bool {
+	parentsOf := func(path string) []string {
+		names := strings.Split("."+indexPattern.ReplaceAllString(path, ""), ".")
+		return names[:len(names)-1]
+	}
+	have, want := parentsOf(path), parentsOf(place)
+	shared := min(len(have), len(want))
+	return slices.Equal(have[:shared], want[:shared]) || have[len(have)-1] == want[len(want)-1]
+}
+
+var indexPattern = regexp.MustCompile(`\[\d+\]`)
 
 // placesOf returns the paths of all fields with a name.
 func placesOf(name string, t reflect.Type, path string) []string {

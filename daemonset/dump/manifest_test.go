@@ -1,10 +1,15 @@
 package dump_test
 
 import (
+	"reflect"
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/daemonplan/daemonplan/daemonset/dump"
 )
 
 func TestManifestMistakes(t *testing.T) {
@@ -57,4 +62,67 @@ func TestEditedNodes(t *testing.T) {
 		require.NoError(t, c.Typos())
 		requireError(t, want, c.NodeTypos())
 	}
+}
+
+func errorOfEditedManifest(t *testing.T, line string) error {
+	t.Helper()
+	manifests, _ := editedFile(t, "agent-manifest.yaml", "nodeSelector:=>"+line+"\n      nodeSelector:").Manifests(editedFile(t, "agent.yaml"), "")
+	require.Len(t, manifests, 1)
+	return manifests[0].Err
+}
+
+func TestUnknownFieldOrValueCanBeNewer(t *testing.T) {
+	for line, want := range map[string]string{
+		"hostnetwork: true":  `did you mean "hostNetwork"?`,
+		"host_network: true": `did you mean "hostNetwork"?`,
+		"toleration: []":     `did you mean "tolerations"?`,
+		"hostPDI: true":      `did you mean "hostPID"?`,
+		"dnsPolicy: Later":   "want one of",
+
+		"minReadySeconds: 1":                  "it belongs at spec.minReadySeconds",
+		"image: a":                            "it belongs at spec.template.spec.",
+		"securityContext: {privileged: true}": "ontainers.securityContext.privileged",
+
+		// These could be new fields, whose meaning differs from that of a similar one.
+		"vpcNetwork: Isolated":                  "the fields here are",
+		"hostUTS: true":                         "the fields here are",
+		"podIPC: true":                          "the fields here are",
+		"volumes: [{name: v, pvc: {}}]":         "the fields here are",
+		"dnsConfig: {protocol: TCP}":            "the fields here are",
+		"securityContext: {runAsNonUser: true}": "the fields here are",
+	} {
+		err := errorOfEditedManifest(t, line)
+		require.ErrorContains(t, err, want, line)
+		require.ErrorContains(t, err, "dsplan may be older than the cluster", line)
+	}
+}
+
+func TestValuesOfV138AreNoTypos(t *testing.T) {
+	require.NoError(t, errorOfEditedManifest(t, "securityContext: {seccompProfile: {type: OCI}}"))
+	_, known := reflect.TypeFor[corev1.PodSpec]().FieldByName("PodNetwork")
+	if err := errorOfEditedManifest(t, "podNetwork: Isolated"); known {
+		require.NoError(t, err)
+	} else {
+		require.ErrorContains(t, err, "may be older")
+		require.NotContains(t, err.Error(), "did you mean")
+	}
+}
+
+// Each field was new once. A program from before that time must not have suggested one of its neighbors.
+func TestNoFieldIsTakenForAnother(t *testing.T) {
+	pairs := 0
+	var visit func(reflect.Type)
+	visit = func(of reflect.Type) {
+		fields := dump.FieldsOf(of)
+		for name, child := range fields {
+			for other := range fields {
+				if pairs++; other != name {
+					assert.False(t, dump.IsMisspelled(name, other), "%s.%s is taken for %s", of.Name(), name, other)
+				}
+			}
+			visit(child)
+		}
+	}
+	visit(reflect.TypeFor[corev1.PodSpec]())
+	require.Greater(t, pairs, 5000)
 }
