@@ -38,7 +38,7 @@ func (a *attempt) methodOf(n *node, pod *rollout.Pod) *NodeMethod {
 		return nil
 	}
 	result := &NodeMethod{Method: rollout.Method{Gate: m.Gate}}
-	result.PrePull = a.prePulls() && n.decision.ShouldRun() && a.waitsForPull(n, pod) && method.NeedsImages(a.specFor(n), pod.Object)
+	result.PrePull = a.canPull(pod.Object) && n.decision.ShouldRun() && a.waitsForPull(n, pod) && method.NeedsImages(a.specFor(n), pod.Object)
 	if m.InPlace {
 		result.Reason = a.whyReplace(n, pod)
 		result.InPlace = result.Reason == ""

@@ -118,7 +118,7 @@ func (a *attempt) storeRecord(plan *Plan) {
 	if r.PullWaits = nil; a.hasPullsLeft() && !r.SkipPulls {
 		r.PullWaits, r.LastAwaited = a.nextPullWaits(plan, r.LastAwaited)
 	}
-	if a.givesUp = a.rollsBack(); a.givesUp && a.state.Rules.KeepSpec { // the pods return only after the rejection is stored
+	if a.givesUp = a.rollsBack(); a.givesUp && a.keepsSpec() { // the pods return only after the rejection is stored
 		reject(&r, a.revision.Hash)
 		r.Undone, r.UndoneOn = a.revision.Hash, failedNodes(&r)
 	} else if a.givesUp {

@@ -6,6 +6,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset/internal/method"
+	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 	"github.com/daemonplan/daemonplan/daemonset/internal/revisiondata"
 	"github.com/daemonplan/daemonplan/rollout"
 )
@@ -23,8 +24,8 @@ func (a *attempt) originOf(pod *corev1.Pod) origin {
 		return o
 	}
 	o := origin{reason: RevisionUnknown}
-	if i := slices.IndexFunc(a.history.old, func(r *revision) bool { return r.hash == hash }); i >= 0 && len(a.history.unknownFields) == 0 {
-		if template, err := revisiondata.Decode(a.history.old[i].obj.Data.Raw); err == nil && !method.HasMarks(template) && !method.HasMarks(a.template) {
+	if i := slices.IndexFunc(a.history.old, func(r *revision) bool { return r.hash == hash }); i >= 0 && len(a.unknownFields()) == 0 {
+		if template, err := revisiondata.Decode(a.history.old[i].obj.Data.Raw); err == nil && len(plain.MarkedFields(template.Annotations)) == 0 {
 			o.template = withRevision(template, hash, a.options.Placement)
 			o.reason = Reason(method.WhyNoPatch(o.template, a.template))
 		}

@@ -11,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset/internal/method"
+	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/internal/pulls"
 	"github.com/daemonplan/daemonplan/rollout"
@@ -23,6 +24,17 @@ const (
 
 func (a *attempt) prePulls() bool {
 	return a.state.Rules.Method.PrePull || a.state.Rules.Method.InPlace
+}
+
+// unknownFields returns the fields that the Go value of the template lacks, also those of a dump.
+func (a *attempt) unknownFields() []string {
+	return slices.Concat(a.history.unknownFields, plain.MarkedFields(a.template.Annotations))
+}
+
+// canPull reports whether an outdated pod has a pull pod, or can get one. A pull pod has the security context and other parts of
+// the template, so the Go value must contain all fields.
+func (a *attempt) canPull(outdated *corev1.Pod) bool {
+	return a.prePulls() && (a.pullOf(outdated) != nil || len(a.unknownFields()) == 0)
 }
 
 // undoes is false for the nodes that are left after an update has made its revision stable.

@@ -90,7 +90,7 @@ const (
 	SelectsEverything Reason = "SelectsEverything" // the selector is empty and would select every pod
 	RevisionCollision Reason = "RevisionCollision" // another template has the name of the new revision
 	// UnknownTemplateFields means that new pods would lack fields of the template, because the program is older than the
-	// API server. It is also the reason of a warning, which names the fields.
+	// API server. It is also the reason of a warning, which names the fields. With steering, only pull pods are left out.
 	UnknownTemplateFields Reason = "UnknownTemplateFields"
 )
 

@@ -40,21 +40,23 @@ func UnknownFields(storedTemplate json.RawMessage) ([]string, error) {
 // maxUnknownFields is how many fields a warning names, so that the remedy fits into an event.
 const maxUnknownFields = 5
 
-// planUnknownFields reports the fields of the template that new pods would lack.
-func (c *cluster) planUnknownFields(plan *Plan) {
-	fields := c.history.unknownFields
-	if len(fields) == 0 || c.options.Steer {
+// lacksFields reports whether the plan would create pods from a template that the Go types contain only in part.
+func (c *cluster) lacksFields() bool { return len(c.history.unknownFields) > 0 && !c.options.Steer }
+
+// reportUnknownFields adds an event that begins with the effect of the fields, and a warning that ends with the remark.
+func (c *cluster) reportUnknownFields(plan *Plan, fields []string, effect, remark string) {
+	if len(fields) == 0 {
 		return
 	}
 	list := strings.Join(fields[:min(len(fields), maxUnknownFields)], ", ")
 	if len(fields) > maxUnknownFields {
 		list += " and more"
 	}
-	plan.Warnings = append(plan.Warnings, c.ds.warning(UnknownTemplateFields, errors.New(list)))
+	plan.Warnings = append(plan.Warnings, c.ds.warning(UnknownTemplateFields, errors.New(list+remark)))
 	plan.Events = append(plan.Events, Event{
 		Type:   corev1.EventTypeWarning,
 		Reason: EventUnknownTemplateFields,
-		Note: "No pod is created or replaced, because this program does not know these fields: " + list +
+		Note: effect + ", because this program does not know these fields: " + list +
 			". Upgrade the program to a k8s.io/api that is as new as the API server, or remove the fields.",
 	})
 }
@@ -62,7 +64,7 @@ func (c *cluster) planUnknownFields(plan *Plan) {
 // blockedByUnknownFields reports whether the sync has work to do for which the Go value of the template is not enough.
 func (c *cluster) blockedByUnknownFields() bool {
 	hasWork := c.history.kept == nil || c.manages() || c.outdated > 0 && !c.ds.onDelete
-	return hasWork && len(c.history.unknownFields) > 0 && !c.options.Steer
+	return hasWork && c.lacksFields()
 }
 
 // hashOf returns the revision hash in the labels of an object.
@@ -72,7 +74,7 @@ func hashOf(labels map[string]string) string {
 
 // ContainsTemplate reports whether a revision contains the template of a DaemonSet, compared by value.
 // Controllers call it if another object already has the name of a new revision. It returns an error if
-// the revision is invalid, or if an argument is nil.
+// the revision is invalid, or if an argument is nil. It replaces Match of Kubernetes, which compares bytes.
 func ContainsTemplate(set *appsv1.DaemonSet, revision *appsv1.ControllerRevision) (bool, error) {
 	if set == nil || revision == nil {
 		return false, errors.New("daemonset: no DaemonSet or no revision to compare")

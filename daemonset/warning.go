@@ -24,7 +24,9 @@ func (c *cluster) planWarnings(plan *Plan) {
 		plan.Warnings = append(plan.Warnings, c.ds.warning(UnparsableGeneration, err))
 	}
 	c.planPolicyWarnings(plan)
-	c.planUnknownFields(plan)
+	if c.lacksFields() {
+		c.reportUnknownFields(plan, c.history.unknownFields, "No pod is created or replaced", "")
+	}
 	plan.Warnings = append(plan.Warnings, c.history.warnings...)
 	c.planPodWarnings(plan)
 }

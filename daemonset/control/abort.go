@@ -1,6 +1,7 @@
 package control
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/advice"
+	"github.com/daemonplan/daemonplan/daemonset/internal/revisiondata"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
 	"github.com/daemonplan/daemonplan/internal/deploytool"
 	"github.com/daemonplan/daemonplan/rollout"
@@ -22,6 +24,9 @@ import (
 // Abort rejects the current revision, so that it updates no further node until a [Retry]. It also ends a pause, and returns to the
 // template of the stable revision unless the policy has keepSpec or is unknown. It returns an error if the stable revision is unknown, deleted
 // or current.
+//
+// Kubernetes cannot remove podNetwork from a template. If only the stable revision lacks that field, a controller returns the pods
+// as with keepSpec. With steering, the template gets the value Default.
 //
 // [Change.Patch] does all this in one request. Use [Change.AfterOrder] if a deploy tool or an operator manages the DaemonSet.
 func Abort(s daemonset.Snapshot) (Change, error) { return AbortRevision(s, "") }
@@ -41,12 +46,7 @@ func AbortRevision(s daemonset.Snapshot, expected string) (Change, error) {
 	hash, tool := cmp.Or(r.Rejected, plan.Revision.Hash), deploytool.Of(&ds.ObjectMeta, "spec", "template")
 	c := newChange(ds, "")
 	c.give(order{number: r.Orders + 1, verb: "reject", hash: hash})
-	keepSpec := requestsKeepSpec(ds, &plan)
-	if keepSpec {
-		err = c.keepTemplate(r.Stable)
-	} else {
-		err = c.restoreTemplate(stable, r.Stable, tool)
-	}
+	keepSpec, err := c.returnTo(stable, &s.Objects, &plan, tool)
 	if err != nil {
 		return Change{}, err
 	}
@@ -66,6 +66,28 @@ func AbortRevision(s daemonset.Snapshot, expected string) (Change, error) {
 	return c, nil
 }
 
+// returnTo writes the stable template, or reports that the template stays. If the API server would keep podNetwork, it cannot store
+// that template. A controller then returns the pods by itself. Otherwise the nearest template must do, which is a new revision.
+func (c *Change) returnTo(stable *appsv1.ControllerRevision, o *daemonset.Objects, plan *daemonset.Plan, tool string) (keepSpec bool, err error) {
+	const cause = "Kubernetes cannot remove podNetwork from a template. "
+	current, _ := json.Marshal(o.DaemonSet) // has the field since k8s.io/api v0.38
+	if rejected := revisionWith(o, c.order.hash); rejected != nil {
+		current = rejected.Data.Raw
+	}
+	keepsNetwork := revisiondata.KeepsPodNetwork(current, stable.Data.Raw)
+	keepSpec = requestsKeepSpec(o.DaemonSet, plan) || keepsNetwork && steer.FollowerOf(o.DaemonSet) == steer.ByController
+	switch {
+	case keepSpec && keepsNetwork:
+		c.warn(cause + "To undo it, deploy podNetwork: Default.")
+	case keepsNetwork:
+		c.warn(cause + "It is set to Default, so the template is a new revision, which updates all pods as the policy says.")
+	}
+	if keepSpec {
+		return true, c.keepTemplate(plan.Rollout.Stable)
+	}
+	return false, c.restoreTemplate(stable, plan.Rollout.Stable, tool, keepsNetwork)
+}
+
 // requestsKeepSpec also looks into an invalid policy, because a typing error must not make an abort write the template.
 // An unknown policy and a misspelled "production" count as keepSpec for the same reason.
 func requestsKeepSpec(ds *appsv1.DaemonSet, plan *daemonset.Plan) bool {
@@ -82,7 +104,7 @@ func (c *Change) keepTemplate(stable string) error {
 	return checkFollowed(c.basis)
 }
 
-func (c *Change) restoreTemplate(stable *appsv1.ControllerRevision, hash, tool string) error {
+func (c *Change) restoreTemplate(stable *appsv1.ControllerRevision, hash, tool string, resetNetwork bool) error {
 	var data struct {
 		Spec struct{ Template map[string]json.RawMessage } // keeps the fields that the Go types lack
 	}
@@ -90,6 +112,9 @@ func (c *Change) restoreTemplate(stable *appsv1.ControllerRevision, hash, tool s
 		return fmt.Errorf("the stable revision %s contains no template; apply a manifest that works", hash)
 	}
 	data.Spec.Template["$patch"] = json.RawMessage(`"replace"`)
+	if resetNetwork { // the spec is an object with containers
+		data.Spec.Template["spec"] = bytes.Replace(data.Spec.Template["spec"], []byte("{"), []byte(`{"podNetwork":"Default",`), 1)
+	}
 	c.spec["template"] = data.Spec.Template
 	c.Message = fmt.Sprintf("The template returns from revision %s to the stable revision %s.", c.order.hash, hash)
 	if tool != "" {
@@ -112,10 +137,18 @@ func stableRevision(o *daemonset.Objects, plan *daemonset.Plan) (*appsv1.Control
 	case r.Stable == plan.Revision.Hash, slices.Contains(plan.EqualHashes, r.Stable):
 		return nil, fmt.Errorf("the stable revision %s is already current, and the phase is %s; to go back further, %s", r.Stable, r.Phase, undo)
 	}
-	for _, revision := range o.Revisions {
-		if revision.Labels[appsv1.ControllerRevisionHashLabelKey] == r.Stable && metav1.IsControlledBy(revision, o.DaemonSet) {
-			return revision, nil
-		}
+	if revision := revisionWith(o, r.Stable); revision != nil {
+		return revision, nil
 	}
 	return nil, fmt.Errorf("the stable revision %s was deleted; apply its manifest again", r.Stable)
+}
+
+// revisionWith returns nil if the DaemonSet has no revision with the hash.
+func revisionWith(o *daemonset.Objects, hash string) *appsv1.ControllerRevision {
+	for _, revision := range o.Revisions {
+		if revision.Labels[appsv1.ControllerRevisionHashLabelKey] == hash && metav1.IsControlledBy(revision, o.DaemonSet) {
+			return revision
+		}
+	}
+	return nil
 }

@@ -30,7 +30,7 @@ func (c *Cluster) Check(daemonSets ...DaemonSet) (notes []string, err error) {
 		if gap := c.gapOf(ds.Objects.DaemonSet); gap != "" {
 			notes = append(notes, gap+", so the output may be wrong. Create the dump with: "+dumpCommand)
 		}
-		if fields := markedFields(ds.Objects.DaemonSet); len(fields) > 0 && ds.Objects.DaemonSet.ResourceVersion != "" {
+		if fields := plain.MarkedFields(ds.Objects.DaemonSet.Spec.Template.Annotations); len(fields) > 0 && ds.Objects.DaemonSet.ResourceVersion != "" {
 			unknown = append(unknown, fmt.Sprintf("the template of %s has fields that this program does not know: %s. "+
 				"They are compared as annotations, and their effect is unknown", ds.key(), listSome(fields)))
 		}

@@ -4,10 +4,8 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
-	"maps"
 	"reflect"
 	"slices"
-	"strings"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -148,13 +146,13 @@ func withMarks(ds *appsv1.DaemonSet, text []byte) *appsv1.DaemonSet {
 
 // withMarksOf restores unknown fields from the current revision. An old tool drops them from a DaemonSet, but not from there.
 func withMarksOf(ds *appsv1.DaemonSet, current *appsv1.ControllerRevision) *appsv1.DaemonSet {
-	if len(markedFields(ds)) > 0 || !bytes.Contains(current.Data.Raw, []byte(plain.MarkPrefix)) {
+	if len(plain.MarkedFields(ds.Spec.Template.Annotations)) > 0 || !bytes.Contains(current.Data.Raw, []byte(plain.MarkPrefix)) {
 		return ds
 	}
 	restored := ds.DeepCopy()
 	restored.Spec.Template = templateIn(current.Data.Raw)
 	known := restored.Spec.Template.DeepCopy()
-	for _, field := range markedFields(restored) {
+	for _, field := range plain.MarkedFields(restored.Spec.Template.Annotations) {
 		delete(known.Annotations, plain.MarkPrefix+field)
 	}
 	if equality.Semantic.DeepEqual(known, &ds.Spec.Template) {
@@ -171,14 +169,4 @@ func templateIn(text []byte) corev1.PodTemplateSpec {
 		_ = kjson.Unmarshal(text, &document) // the reader or the plan reports invalid text
 	}
 	return document.Spec.Template
-}
-
-func markedFields(ds *appsv1.DaemonSet) []string {
-	var fields []string
-	for _, key := range slices.Sorted(maps.Keys(ds.Spec.Template.Annotations)) {
-		if field, ok := strings.CutPrefix(key, plain.MarkPrefix); ok {
-			fields = append(fields, field)
-		}
-	}
-	return fields
 }

@@ -46,7 +46,7 @@ func setPullError(obj *corev1.Pod) {
 }
 
 func (s *simulation) prePulls() bool {
-	return s.policy.Rules.Method.PrePull || s.policy.Rules.Method.InPlace
+	return (s.policy.Rules.Method.PrePull || s.policy.Rules.Method.InPlace) && !s.partial
 }
 
 func (s *simulation) isPull(obj *corev1.Pod) bool {

@@ -21,3 +21,13 @@ func TestNodeWithoutRoomForAPullPod(t *testing.T) {
 		require.Regexp(t, want, simulate.Report(runAudited(t, s, methodOptions(text))))
 	}
 }
+
+func TestUnknownFieldsAreReplacedWithoutPulls(t *testing.T) {
+	for _, steer := range []bool{false, true} {
+		s, o := sixNodes(), methodOptions("prePull: true")
+		o.Steer, s.Objects.DaemonSet.Spec.Template.Annotations = steer, map[string]string{"unknown-field/spec.later": "1"}
+		r := runAudited(t, s, o)
+		require.Equal(t, simulate.Complete, r.Outcome)
+		require.NotRegexp(t, "[1-9] pull pods", simulate.Report(r))
+	}
+}

@@ -34,6 +34,7 @@ type simulation struct {
 	strategy  appsv1.DaemonSetUpdateStrategy // that the update follows
 	declared  appsv1.DaemonSetUpdateStrategy // that Result.Final has
 	template  *corev1.PodSpec                // of the current revision
+	partial   bool                           // the template has unknown fields, so no pull pod is created
 	restores  bool                           // the simulation began with a rejected template, and the current revision is the stable one
 	matcher   *placement.Matcher             // for template
 	backoff   backoff.Store
@@ -106,6 +107,7 @@ func newSimulation(snapshot daemonset.Snapshot, o Options, plan daemonset.Plan) 
 		declared:  ds.Spec.UpdateStrategy,
 		template:  &ds.Spec.Template.Spec,
 		restores:  inspect.Restores(plan.Rollout),
+		partial:   slices.ContainsFunc(plan.Warnings, func(w daemonset.Warning) bool { return w.Reason == daemonset.UnknownTemplateFields }),
 		planner:   daemonset.NewPlanner(o.Plan),
 		backoff:   backoff.Store{Policy: o.Plan.Backoff},
 		suspended: snapshot.Suspended,

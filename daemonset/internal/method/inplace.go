@@ -12,7 +12,6 @@ import (
 	"k8s.io/apimachinery/pkg/util/version"
 
 	"github.com/daemonplan/daemonplan/daemonset/internal/defaults"
-	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -99,11 +98,6 @@ func KeepsOldSidecar(node *corev1.Node, from, to *corev1.PodSpec) bool {
 	}
 	kubelet, err := version.ParseGeneric(node.Status.NodeInfo.KubeletVersion)
 	return err == nil && kubelet.LessThan(version.MajorMinor(1, 32))
-}
-
-// HasMarks reports whether package dump has replaced unknown fields. The program in the cluster sees the fields themselves.
-func HasMarks(t *corev1.PodTemplateSpec) bool {
-	return slices.ContainsFunc(slices.Sorted(maps.Keys(t.Annotations)), func(key string) bool { return strings.HasPrefix(key, plain.MarkPrefix) })
 }
 
 // setImages copies the images, and returns the containers that it changed.

@@ -3,6 +3,7 @@ package plain
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -125,3 +126,14 @@ func Until(t time.Time) string {
 
 // MarkPrefix begins the annotations that stand for unknown fields of a template.
 const MarkPrefix = "unknown-field/"
+
+// MarkedFields returns the fields that package dump has replaced by these annotations. The program in the cluster sees the fields themselves.
+func MarkedFields(annotations map[string]string) []string {
+	var fields []string
+	for _, key := range slices.Sorted(maps.Keys(annotations)) {
+		if field, ok := strings.CutPrefix(key, MarkPrefix); ok {
+			fields = append(fields, field)
+		}
+	}
+	return fields
+}

@@ -1,6 +1,7 @@
 package plugin_test
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -19,11 +20,14 @@ import (
 )
 
 // namespaceServer serves a paused update of Helm to a user who cannot list nodes. A program records the order with the given
-// position among the patches; zero means never.
-func namespaceServer(t *testing.T, recordedAt int, patches *[]string) http.HandlerFunc {
+// position among the patches; zero means never. The two revisions can have one more field each in their pod spec.
+func namespaceServer(t *testing.T, recordedAt int, patches *[]string, fields ...string) http.HandlerFunc {
 	t.Helper()
 	v1, v2 := plantest.DaemonSet("demo/agent", plantest.Image("agent:v1")), plantest.DaemonSet("demo/agent", plantest.Image("agent:v2"), plantest.OnDelete())
 	o := plantest.Snapshot(v2, v1, v2, plantest.Pod(v2, "a"), plantest.Pod(v1, "b")).Objects
+	for i, field := range fields {
+		o.Revisions[i].Data.Raw = bytes.Replace(o.Revisions[i].Data.Raw, []byte(`"containers"`), []byte(field+`,"containers"`), 1)
+	}
 	ds := o.DaemonSet
 	ds.ResourceVersion, ds.Annotations = "1", map[string]string{policy.Annotation: "{}", policy.PausedAnnotation: "true"}
 	require.NoError(t, json.Unmarshal([]byte(`[{"manager":"helm","operation":"Apply","fieldsV1":{"f:spec":{"f:template":{}}}}]`), &ds.ManagedFields))
@@ -84,4 +88,14 @@ func TestCommandsWithoutNodes(t *testing.T) {
 		require.Equal(t, want, exit, out)
 		require.Equal(t, want != 0, strings.Contains(out, "nodes)"), out)
 	}
+}
+
+func TestAbortWritesFieldsThatItDoesNotKnow(t *testing.T) {
+	var patches []string
+	out, exit := askServer(t, namespaceServer(t, 1, &patches, `"later":1`, `"later":2,"podNetwork":"Isolated"`), "abort", "agent", "-n=demo")
+	require.Zero(t, exit, out)
+	require.Len(t, patches, 2)
+	require.Contains(t, patches[1], `"later":1`)
+	require.Contains(t, patches[1], `"podNetwork":"Default"`)
+	require.NotContains(t, patches[1], "unknown-field")
 }

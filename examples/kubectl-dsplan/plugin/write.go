@@ -95,6 +95,16 @@ func (w *writer) snapshot(ctx context.Context, name string) (daemonset.Snapshot,
 		return daemonset.Snapshot{}, err
 	}
 	s, err := w.readSnapshot(ctx, query{namespaces: []string{ds.Namespace}, name: ds.Name, nodesOptional: w.nodesOptional})
+	if err != nil {
+		return s, err
+	}
+	// A listing also turns the fields that this program does not know into annotations. An abort must write the fields themselves.
+	stored, err := w.client.AppsV1().ControllerRevisions(ds.Namespace).List(ctx, metav1.ListOptions{})
+	for i := 0; err == nil && i < len(stored.Items); i++ {
+		if at := slices.IndexFunc(s.Objects.Revisions, func(r *appsv1.ControllerRevision) bool { return r.Name == stored.Items[i].Name }); at >= 0 {
+			s.Objects.Revisions[at].Data = stored.Items[i].Data
+		}
+	}
 	s.Objects.DaemonSet = ds
 	return s, err
 }
