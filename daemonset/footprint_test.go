@@ -204,3 +204,30 @@ func TestOccupancyReservesPlannedPods(t *testing.T) {
 		assert.Equal(t, 2, fit.NewOccupancy(replica, replica).Len(), "replicas of a custom workload")
 	}
 }
+
+// The end-to-end tests compare more specs with the pods that an API server stores.
+func TestFootprintPodsHaveDefaults(t *testing.T) {
+	ds := daemonSetWithCPU("a", "1")
+	ds.Spec.Template.Spec = corev1.PodSpec{
+		HostNetwork: true, PriorityClassName: "system-node-critical",
+		Containers: []corev1.Container{{
+			Name: "main", Ports: []corev1.ContainerPort{{ContainerPort: 53}},
+			Resources: corev1.ResourceRequirements{Limits: corev1.ResourceList{"cpu": resource.MustParse("500m"), "swap": resource.MustParse("1Gi")}},
+		}},
+	}
+	before := ds.DeepCopy()
+	limitPod := func(_ *corev1.Node, t *corev1.PodTemplateSpec) {
+		t.Spec.Resources = &corev1.ResourceRequirements{Limits: corev1.ResourceList{"memory": resource.MustParse("1Gi")}}
+	}
+	for _, o := range []daemonset.Options{{}, {CustomizePod: limitPod}} {
+		spec := daemonset.NewFootprints([]*appsv1.DaemonSet{ds}, o).OnNode(&corev1.Node{}).Pods[0].Spec
+		assert.Len(t, spec.Containers[0].Resources.Requests, 1)
+		assert.Equal(t, "500m", spec.Containers[0].Resources.Requests.Cpu().String())
+		assert.Equal(t, []corev1.ContainerPort{{ContainerPort: 53, HostPort: 53, Protocol: "TCP"}}, spec.Containers[0].Ports)
+		assert.EqualValues(t, 2000001000, *spec.Priority)
+		if o.CustomizePod != nil {
+			assert.Equal(t, "500m 1Gi", spec.Resources.Requests.Cpu().String()+" "+spec.Resources.Requests.Memory().String())
+		}
+		assert.Equal(t, before, ds)
+	}
+}
