@@ -2,6 +2,7 @@
 // controller would do, as pure functions: a snapshot of a cluster goes in, and a plan comes out.
 //
 // Start with [github.com/daemonplan/daemonplan/daemonset.Compute]. The examples of each package show its main calls.
+// If you know a function of Kubernetes, such as NodeShouldRunDaemonPod, docs/reference/kubernetes.md in the repository leads to ours.
 //
 // # Plan a sync
 //

@@ -24,8 +24,8 @@ var (
 
 // Apply applies a plan to the cluster. The caller can compute, filter or build the plan, but must do so from this
 // observation. Apply is as safe as Sync: it refuses a plan if another one was applied since the observation,
-// checks the UID of every object, and creates pods in growing batches. It does not check whether the plan itself
-// is right, for example whether it exceeds maxUnavailable.
+// checks the UID of every object, and creates pods in growing batches, like the slow start in syncNodes of Kubernetes.
+// It does not check whether the plan itself is right, for example whether it exceeds maxUnavailable.
 //
 // If the record of a rollout cannot be written, Apply continues with [daemonset.Plan.WithoutUpdate]. It does the same
 // while the outcome of a patch is unknown, but repeats that patch. A failed pull, request or update waits for up to a minute.

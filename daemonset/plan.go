@@ -25,7 +25,7 @@ type Plan struct {
 	DaemonSetRef Ref                     `json:"for"`
 	Owner        metav1.GroupVersionKind `json:"owner,omitzero"`     // Options.Owner
 	Revision     Revision                `json:"revision,omitzero"`  // the current revision; zero if the DaemonSet is skipped
-	Template     *corev1.PodTemplateSpec `json:"template,omitempty"` // of new pods, without their node; see Pod
+	Template     *corev1.PodTemplateSpec `json:"template,omitempty"` // of new pods, without their node, like CreatePodTemplate of Kubernetes; see Pod
 	// EqualHashes are the hashes of other revisions with the current template, which another Kubernetes version wrote.
 	// Their pods count as updated.
 	EqualHashes []string `json:"equalHashes,omitempty"`
@@ -86,7 +86,7 @@ type Ref struct {
 // Revision is the current revision of the template.
 type Revision struct {
 	Name   string `json:"name"`   // of the ControllerRevision
-	Hash   string `json:"hash"`   // its controller-revision-hash label, and that of its pods
+	Hash   string `json:"hash"`   // its controller-revision-hash label, and that of its pods; like ComputeHash of Kubernetes for a new revision
 	Number int64  `json:"number"` // after this plan
 }
 
@@ -125,7 +125,7 @@ type NodeReport struct {
 // PodReport contains what a plan reads of one pod.
 type PodReport struct {
 	Ref     Ref            `json:"ref"`
-	Updated bool           `json:"updated"` // the pod has the current revision
+	Updated bool           `json:"updated"` // the pod has the current revision or template generation, like IsPodUpdated of Kubernetes
 	Health  rollout.Health `json:"health"`
 	State   PodState       `json:"state"`
 }

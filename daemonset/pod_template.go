@@ -74,6 +74,7 @@ func (p Plan) Pod(c PodCreate) *corev1.Pod {
 
 // PodFor returns the pod that the DaemonSet creates on a node, which need not exist. The pod has no revision hash,
 // and package placement says whether the node is eligible. The error is an *InvalidError.
+// PodFor replaces NewPod of Kubernetes, but sets spec.nodeName only with Options.Scheduling. Otherwise it uses [placement.PinTo].
 func PodFor(ds *appsv1.DaemonSet, node *corev1.Node, o Options) (*corev1.Pod, error) {
 	parsed, err := parseDaemonSet(ds, o)
 	if err != nil {

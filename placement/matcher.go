@@ -75,7 +75,8 @@ func NewMatcher(spec *corev1.PodSpec, options Options) *Matcher {
 //  4. Suspend, if the node is shutting down.
 //  5. Run.
 //
-// A nil node is Undecided.
+// A nil node is Undecided. Decide replaces NodeShouldRunDaemonPod of Kubernetes, whose results are
+// [Decision.ShouldRun] and [Decision.ShouldContinueRunning].
 func (m *Matcher) Decide(node *corev1.Node) Decision {
 	if node == nil {
 		return Undecided

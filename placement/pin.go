@@ -11,6 +11,7 @@ import (
 // [node] replaces the whole required node affinity, and everything else stays. The DaemonSet
 // controller of Kubernetes v1.37.2 passes pods to the scheduler in the same way. A nil affinity
 // gives one that has only this term. The caller owns the result.
+// PinTo replaces ReplaceDaemonSetPodNodeNameNodeAffinity of Kubernetes, which modifies its argument.
 func PinTo(affinity *corev1.Affinity, node string) *corev1.Affinity {
 	pinned := *cmp.Or(affinity, &corev1.Affinity{})
 	nodeAffinity := *cmp.Or(pinned.NodeAffinity, &corev1.NodeAffinity{})
@@ -30,7 +31,7 @@ func PinTo(affinity *corev1.Affinity, node string) *corev1.Affinity {
 // TargetNode returns the name of the node that pod is bound or pinned to. It reads spec.nodeName
 // first, and then the first match field metadata.name In of the required node affinity. If pod is
 // nil or neither bound nor pinned, ok is false. It is also false if that match field has no or
-// several names, as in Kubernetes v1.37.2.
+// several names. TargetNode replaces GetTargetNodeName of Kubernetes v1.37.2, which has the same rules.
 func TargetNode(pod *corev1.Pod) (node string, ok bool) {
 	if pod == nil {
 		return "", false

@@ -8,8 +8,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// Tolerations returns the tolerations of daemon pods with this spec. It adds those that the
-// DaemonSet controller of Kubernetes v1.37.2 adds, all with the operator Exists:
+// Tolerations returns the tolerations of daemon pods with this spec. It adds those that
+// AddOrUpdateDaemonPodTolerations of Kubernetes v1.37.2 adds, all with the operator Exists:
 //
 //   - not-ready and unreachable, for NoExecute
 //   - disk-pressure, memory-pressure, pid-pressure and unschedulable, for NoSchedule

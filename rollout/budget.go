@@ -38,7 +38,7 @@ func (e *FieldError) Unwrap() error { return e.Err }
 //
 // Percentages are rounded up. Missing fields have the defaults of the API: maxUnavailable is 1 and
 // maxSurge is 0. If both are 0 and there are nodes, MaxUnavailable is 1, as in Kubernetes v1.37.2.
-// The budget of OnDelete is zero.
+// The budget of OnDelete is zero. BudgetFor replaces SurgeCount, UnavailableCount and AllowsSurge of Kubernetes.
 //
 // An error is always a [*FieldError]. The strategy type is unknown, or a value is negative or neither
 // a number nor a whole percentage.

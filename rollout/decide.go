@@ -59,8 +59,8 @@ type Wait struct {
 	Until  time.Time // when the wait ends by itself; always zero without a policy
 }
 
-// Decide returns the next steps of a rolling update. The result does not depend on the order of the
-// nodes or pods.
+// Decide returns the next steps of a rolling update, like rollingUpdate of Kubernetes. The result does not depend on
+// the order of the nodes or pods.
 //
 // Without surge, Decide deletes the outdated pods that are not available. It deletes available ones
 // while fewer than MaxUnavailable nodes are without an available pod. With surge, Decide creates an

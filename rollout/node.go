@@ -88,6 +88,7 @@ const (
 //
 // If the Ready condition has no time and minReadySeconds is set, the pod never becomes available, as in
 // Kubernetes v1.37.2. Then availableAt is zero, too. After a [Patch], only the new containers count.
+// HealthOf replaces IsPodAvailable and IsPodReady of Kubernetes.
 func HealthOf(pod *corev1.Pod, minReadySeconds int32, now time.Time) (health Health, availableAt time.Time) {
 	ready := kube.PodCondition(pod, corev1.PodReady)
 	if ready == nil || ready.Status != corev1.ConditionTrue {

@@ -26,7 +26,7 @@ const noRollout = "none"
 // are updated and available.
 //
 // The report contains no waits, problems or time. Set its field At to the current time before you call
-// [Report.Conditions]. Its counts are those in the status of the DaemonSet.
+// [Report.Conditions]. Its counts are those in the status of the DaemonSet. FromDaemonSet replaces DaemonSetStatusViewer of kubectl.
 func FromDaemonSet(ds *appsv1.DaemonSet, completedRollout string) Report {
 	ref := daemonset.Ref{Namespace: ds.Namespace, Name: ds.Name, UID: ds.UID}
 	snapshot := daemonset.Snapshot{Objects: daemonset.Objects{DaemonSet: ds}}

@@ -158,7 +158,8 @@ type Counts struct {
 }
 
 // KStatus returns the phase as a status of kstatus. WaitingForDelete is "Current", because the controller has finished
-// its work.
+// its work. The real kstatus (sigs.k8s.io/cli-utils v0.37.2) differs for OnDelete with outdated pods: it ignores the
+// update strategy, and says "InProgress" until all pods are updated.
 func (r Report) KStatus() string {
 	switch r.Phase {
 	case Complete, WaitingForDelete:
