@@ -1,4 +1,4 @@
-# The archives of dsplan and the kubectl plugin. Run .ci/release, which pins goreleaser and chooses the version.
+# The archives of dsplan and the kubectl plugin. Run .ci/release, which pins goreleaser, chooses the version and collects the licenses.
 version: 2
 project_name: daemonplan
 dist: dist
@@ -15,6 +15,7 @@ builds:
   - &build
     id: dsplan
     binary: dsplan
+    dir: . # .ci/release replaces this and dist with absolute paths
     main: ./examples/dsplan
     targets: [linux_amd64, linux_arm64, darwin_amd64, darwin_arm64, windows_amd64, windows_arm64]
     env: [CGO_ENABLED=0]
@@ -39,7 +40,11 @@ archives:
     builds_info: {owner: root, group: root, mode: 0o755, mtime: "{{ .Env.DAEMONPLAN_DATE }}"}
     files:
       - src: LICENSE
-        info: {owner: root, group: root, mode: 0o644, mtime: "{{ .Env.DAEMONPLAN_DATE }}"}
+        info: &text {owner: root, group: root, mode: 0o644, mtime: "{{ .Env.DAEMONPLAN_DATE }}"}
+      # .ci/release fills one folder for each program and platform, because they link different modules.
+      - src: "licenses/{{ .Binary }}_{{ .Os }}_{{ .Arch }}"
+        dst: licenses
+        info: *text
   - <<: *archive
     id: kubectl-dsplan
     ids: [kubectl-dsplan]

@@ -25,8 +25,10 @@ from_conda() (
 
 # pinned_tool prints the path of the program NAME in VERSION: that in PATH if it has this version, or else that of conda-forge.
 pinned_tool() {
-	local name=$1 version=$2
-	if grep -qE "(^|[ v])${version//./\\.}\$" <<<"$("$name" --version 2>/dev/null)"; then
+	local name=$1 version=$2 printed
+	# A Go program without this flag still knows the version of its module.
+	printed=$("$name" --version 2>/dev/null || go version -m "$(command -v "$name")" 2>/dev/null | awk '$1 == "mod" { print $3 }') || true
+	if grep -qE "(^|[ v])${version//./\\.}\$" <<<"$printed"; then
 		command -v "$name"
 	else
 		from_conda "$name==$version"
