@@ -29,6 +29,14 @@ type kubeletNode struct {
 }
 
 // addKubelet is addNode with a real kubelet instead of kwok. It does not wait until the node is ready.
+// Its container runtime is in memory. The words of an image tag, such as v2-3s-crash, select what happens there:
+//
+//   - A duration is the time of the pull, and "missing" makes the pull fail.
+//   - "crash" and "oom" end the container. With "cni", a crash also makes the network of the node unready.
+//   - "unready" fails each exec probe whose command is not true.
+//
+// An image has only the programs sleep, which is the default, and true. Use only exec probes and hooks, because the other kinds
+// would connect to your machine.
 func (s *fixture) addKubelet(i int) kubeletNode {
 	s.t.Helper()
 	if runtime.GOOS != "linux" {
