@@ -41,23 +41,28 @@ func TestIsUpdated(t *testing.T) {
 	}{
 		{
 			"after an upgrade", "the pod on a has an old generation, and the hash of an equal revision",
-			func(*objects) {}, []string{"a", "c", "d"},
+			func(*objects) {},
+			[]string{"a", "c", "d"},
 		},
 		{
 			"without generations", "the hashes of both versions suffice",
-			eachPod(func(p *corev1.Pod) { delete(p.Labels, "pod-template-generation") }), []string{"a", "c", "d"},
+			eachPod(func(p *corev1.Pod) { delete(p.Labels, "pod-template-generation") }),
+			[]string{"a", "c", "d"},
 		},
 		{
 			"without revisions", "the computed hash matches no pod, so only the generation counts",
-			func(o *objects) { o.Revisions = nil }, []string{"c", "d"},
+			func(o *objects) { o.Revisions = nil },
+			[]string{"c", "d"},
 		},
 		{
 			"after a collision", "existing revisions keep their hashes",
-			func(o *objects) { o.DaemonSet.Status.CollisionCount = ptr.To[int32](1) }, []string{"a", "c", "d"},
+			func(o *objects) { o.DaemonSet.Status.CollisionCount = ptr.To[int32](1) },
+			[]string{"a", "c", "d"},
 		},
 		{
 			"earlier template", "its revision is current again, although it has the lowest number",
-			releaseImage("registry.example/agent:v2"), []string{"b"},
+			releaseImage("registry.example/agent:v2"),
+			[]string{"b"},
 		},
 		{"new template", "it has no revision yet, so the newest one is outdated", releaseImage("registry.example/agent:v3"), nil},
 		{
@@ -66,7 +71,8 @@ func TestIsUpdated(t *testing.T) {
 				for _, node := range o.Nodes {
 					plantest.Taint("retired:NoExecute")(node)
 				}
-			}, []string{"a", "c", "d"},
+			},
+			[]string{"a", "c", "d"},
 		},
 		{"terminating", "the pods still run", eachPod(plantest.Terminating()), []string{"a", "c", "d"}},
 		{

@@ -453,7 +453,7 @@ func TestForgedRequestsKeepBudget(t *testing.T) {
 // TestGateWithFaults crashes the program and fails its calls. The gate checks the promises by what it has seen itself.
 func TestGateWithFaults(t *testing.T) {
 	crashes := 0
-	for seed := range uint64(12) {
+	for _, seed := range []uint64{0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 79} { // 79 repeats a step after the gate has closed again
 		random, budget := rand.New(rand.NewPCG(seed, 1)), 1+int(seed%2)
 		w, g := newWorld(t, 5, plantest.MaxUnavailable(fmt.Sprint(budget))), newGate()
 		p := w.addOperator(steering.Options{Gate: g.step}, policy.Canary(1))
