@@ -17,7 +17,7 @@ import (
 )
 
 func isUpdated(ds *appsv1.DaemonSet, revisions []*appsv1.ControllerRevision, node *corev1.Node, pod *corev1.Pod) (bool, error) {
-	plan, err := daemonset.Compute(daemonset.Snapshot{Now: time.Now(), Objects: daemonset.Objects{
+	plan, err := daemonset.Compute(daemonset.Snapshot{Now: time.Unix(1, 0), Objects: daemonset.Objects{ // any time will do
 		DaemonSet: ds, Revisions: revisions, Nodes: []*corev1.Node{node}, Pods: []*corev1.Pod{pod},
 	}}, daemonset.Options{})
 	report, _ := plan.Node(node.Name)

@@ -21,7 +21,7 @@ import (
 func stockTolerations(ds *appsv1.DaemonSet) []corev1.Toleration
 
 //go:linkname stockPrepared k8s.io/kubernetes/pkg/controller/daemon.nodeShouldRunDaemonPod
-func stockPrepared(klog.Logger, *corev1.Node, *appsv1.DaemonSet, []corev1.Toleration, nodeaffinity.RequiredNodeAffinity) (run, keep bool) //nolint:revive // the arguments of the function that it links to
+func stockPrepared(klog.Logger, *corev1.Node, *appsv1.DaemonSet, []corev1.Toleration, nodeaffinity.RequiredNodeAffinity) (run, keep bool)
 
 // BenchmarkDecide alternates between Matcher.Decide and NodeShouldRunDaemonPod for 5,000 nodes, in the same way as
 // BenchmarkSideBySide. The time for NewMatcher is always included. It reports how many times longer Kubernetes takes:

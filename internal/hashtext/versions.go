@@ -13,7 +13,10 @@ import (
 )
 
 // The minor versions of k8s.io/api that this package knows.
-const Oldest, Newest = 35, 38
+const (
+	Oldest = 35
+	Newest = 38
+)
 
 // newField is a field that only some versions have.
 type newField struct {
@@ -58,13 +61,13 @@ func In(template corev1.PodTemplateSpec, version int) string {
 
 // Ending returns how the text ends in a version, if the new fields of the PodSpec are empty.
 func Ending(version int) string {
-	end := ""
+	var end strings.Builder
 	for _, f := range fieldsOf("PodSpec") {
 		if f.isIn(version) {
-			end += f.empty()
+			end.WriteString(f.empty())
 		}
 	}
-	return end + "}}"
+	return end.String() + "}}"
 }
 
 // edits returns pairs for a strings.Replacer that turns the printed value into that of a version.
@@ -81,7 +84,7 @@ func edits(v reflect.Value, version int) []string {
 			pairs = append(pairs, edits(v.Field(i), version)...)
 		}
 		_, printed, _ := strings.Cut(dump.ForHash(v.Interface()), ")")
-		if q, ok := v.Interface().(resource.Quantity); ok {
+		if q, ok := reflect.TypeAssert[resource.Quantity](v); ok {
 			return []string{printed, withCache(printed, q, version)}
 		}
 		return []string{printed, withFields(strings.NewReplacer(pairs...).Replace(printed), v.Type(), version)}
@@ -116,5 +119,6 @@ func withCache(printed string, q resource.Quantity, version int) string {
 	} else if q.Format == resource.BinarySI && number%8 == 0 {
 		cache = "(string)"
 	}
-	return printed[:strings.Index(printed, " s:")] + " s:" + cache + printed[strings.LastIndex(printed, " Format:"):]
+	value, _, _ := strings.Cut(printed, " s:")
+	return value + " s:" + cache + printed[strings.LastIndex(printed, " Format:"):]
 }

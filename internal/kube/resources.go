@@ -26,7 +26,7 @@ func DeviceRequests(status *corev1.PodStatus) corev1.ResourceList {
 	entries := Field(status, ".ExtraNodeAllocatableResources")
 	for i := 0; entries.IsValid() && i < entries.Len(); i++ {
 		if entry := entries.Index(i); entry.FieldByName("ContainerName").IsZero() { // this one is for the whole pod
-			requests, _ := entry.FieldByName("Requests").Interface().(corev1.ResourceList)
+			requests, _ := reflect.TypeAssert[corev1.ResourceList](entry.FieldByName("Requests"))
 			return requests
 		}
 	}
