@@ -24,9 +24,7 @@ func (c *cluster) planWarnings(plan *Plan) {
 		plan.Warnings = append(plan.Warnings, c.ds.warning(UnparsableGeneration, err))
 	}
 	c.planPolicyWarnings(plan)
-	if c.lacksFields() {
-		c.reportUnknownFields(plan, c.history.unknownFields, "No pod is created or replaced", "")
-	}
+	c.planUnknownFields(plan)
 	plan.Warnings = append(plan.Warnings, c.history.warnings...)
 	c.planPodWarnings(plan)
 }

@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 )
 
 // unknown is a field or an enum value that the Go types lack.
@@ -105,25 +106,26 @@ func (u unknown) describe(root reflect.Type) string {
 		return fmt.Sprintf("%s: unknown value %q; want one of %s", u.path, u.name, strings.Join(enumValues(u.in), ", ")) + newer
 	}
 	text, names := fmt.Sprintf("unknown field %q; ", u.path), slices.Sorted(maps.Keys(fieldsOf(u.in)))
-	places := slices.DeleteFunc(placesOf(u.name, root, ""), func(place string) bool { return !isMisplaced(u.path, place) })
-	if len(places) > 0 {
-		return text + "it belongs at " + nearest(u.path, places) + newer
+	if i := slices.IndexFunc(names, func(known string) bool { return isMisspelled(u.name, known) }); i >= 0 {
+		return text + fmt.Sprintf("did you mean %q?", names[i]) + newer
 	}
-	if name := nearest(u.name, names); isMisspelled(u.name, name) {
-		return text + fmt.Sprintf("did you mean %q?", name) + newer
+	places := slices.DeleteFunc(placesOf(u.name, root, ""), func(place string) bool { return !isMisplaced(u.path, place) })
+	place, anyContainer := nearest(u.path, places), strings.NewReplacer("initContainers", "containers", "ephemeralContainers", "containers").Replace
+	if place != "" && !slices.ContainsFunc(places, func(other string) bool { return anyContainer(other) != anyContainer(place) }) {
+		return text + "it belongs at " + place + newer
 	}
 	return text + "the fields here are " + listSome(names) + newer
 }
 
-// isMisspelled allows one wrong letter, two swapped ones, or two wrong ones after the first in a long name. More can be another word,
-// as in a field of a newer version.
+// isMisspelled allows the wrong case, two swapped letters, or one letter too many or too few. Other differences can make another word,
+// as in minSurge and maxSurge. So can one letter of an acronym, as in hostIP and hostIPC.
 func isMisspelled(name, known string) bool {
 	letters := func(text string) string { return string(slices.Sorted(slices.Values([]byte(text)))) }
-	distance := editDistance(name, known)
-	return distance <= min(1, len(known)/4) || distance == 2 && (letters(name) == letters(known) || len(known) >= 8 && strings.EqualFold(name[:1], known[:1]))
+	distance, endsInAcronym := editDistance(name, known), strings.TrimRightFunc(known, unicode.IsUpper) != known
+	return distance == 0 || distance == 1 && len(name) != len(known) && !endsInAcronym || distance == 2 && letters(name) == letters(known)
 }
 
-// isMisplaced reports whether a field is indented too much or too little, or is below another parent with the same name.
+// isMisplaced reports whether a field is indented one level too much or too little, or is below another parent with the same name.
 // Elsewhere, an equal name has another meaning.
 func isMisplaced(path, place string) bool {
 	parentsOf := func(path string) []string {
@@ -132,7 +134,7 @@ func isMisplaced(path, place string) bool {
 	}
 	have, want := parentsOf(path), parentsOf(place)
 	shared := min(len(have), len(want))
-	return slices.Equal(have[:shared], want[:shared]) || have[len(have)-1] == want[len(want)-1]
+	return slices.Equal(have[:shared], want[:shared]) && max(len(have), len(want)) <= shared+1 || have[len(have)-1] == want[len(want)-1]
 }
 
 var indexPattern = regexp.MustCompile(`\[\d+\]`)

@@ -177,9 +177,9 @@ func methodCases() []methodCase {
 		{"a new patch", inPlace, 1, nil, patched(1), status.Waiting, "NotReady since 2026-03-10T11:59"},
 		{"a slow patch", inPlace, 1, nil, patched(11), status.Stalled, "NotReady on node a"},
 		replaced("a restart", "NotOnlyImages", func(t *corev1.PodTemplateSpec, v string) { t.Annotations = map[string]string{"at": v} }),
-		{"a newer server", inPlace, 0, func(t *corev1.PodTemplateSpec, _ string) {
+		replaced("a newer server", "RevisionUnknown", func(t *corev1.PodTemplateSpec, _ string) {
 			t.Annotations = map[string]string{"unknown-field/spec.new": "1"}
-		}, nil, status.Progressing, "method: replace (RevisionUnknown)"},
+		}),
 		replaced("an init image", "InitImageChanged", func(t *corev1.PodTemplateSpec, v string) {
 			t.Spec.InitContainers = []corev1.Container{{Name: "init", Image: v}}
 		}),
