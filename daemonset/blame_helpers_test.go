@@ -266,6 +266,9 @@ func (l *timeline) sync() {
 	if l.plan.Rollout != nil && l.plan.Rollout.Stalled {
 		l.stalled = append(l.stalled, l.plan.Rollout.String())
 	}
+	if l.plan.Rollout != nil && l.plan.Rollback == nil {
+		require.NotContains(l.t, l.plan.Rollout.Message, "The template returns")
+	}
 	if l.plan.Rollback != nil || l.plan.Rollout.IsRejected() && !l.insists {
 		l.rollback = true
 		l.release("v1")

@@ -74,18 +74,24 @@ func (c *Change) returnTo(stable *appsv1.ControllerRevision, o *daemonset.Object
 	if rejected := revisionWith(o, c.order.hash); rejected != nil {
 		current = rejected.Data.Raw
 	}
-	keepsNetwork := revisiondata.KeepsPodNetwork(current, stable.Data.Raw)
-	keepSpec = requestsKeepSpec(o.DaemonSet, plan) || keepsNetwork && steer.FollowerOf(o.DaemonSet) == steer.ByController
-	switch {
-	case keepSpec && keepsNetwork:
-		c.warn(cause + "To undo it, deploy podNetwork: Default.")
-	case keepsNetwork:
-		c.warn(cause + "It is set to Default, so the template is a new revision, which updates all pods as the policy says.")
+	target, hash := stable.Data.Raw, plan.Rollout.Stable
+	keepSpec = requestsKeepSpec(o.DaemonSet, plan)
+	if revisiondata.KeepsPodNetwork(current, target) {
+		target = revisiondata.WithDefaultNetwork(target)
+		keepSpec = keepSpec || steer.FollowerOf(o.DaemonSet) == steer.ByController
+		switch {
+		case bytes.Equal(revisiondata.WithoutRestart(target), revisiondata.WithoutRestart(current)): // a second abort would stop the repair
+			return false, fmt.Errorf("the template is already that of the stable revision %s, with podNetwork: Default", hash)
+		case keepSpec:
+			c.warn(cause + "To undo it, deploy podNetwork: Default.")
+		default:
+			c.warn(cause + "It is set to Default, so the template is a new revision, which updates all pods as the policy says.")
+		}
 	}
 	if keepSpec {
-		return true, c.keepTemplate(plan.Rollout.Stable)
+		return true, c.keepTemplate(hash)
 	}
-	return false, c.restoreTemplate(stable, plan.Rollout.Stable, tool, keepsNetwork)
+	return false, c.restoreTemplate(target, hash, tool)
 }
 
 // requestsKeepSpec also looks into an invalid policy, because a typing error must not make an abort write the template.
@@ -104,17 +110,14 @@ func (c *Change) keepTemplate(stable string) error {
 	return checkFollowed(c.basis)
 }
 
-func (c *Change) restoreTemplate(stable *appsv1.ControllerRevision, hash, tool string, resetNetwork bool) error {
+func (c *Change) restoreTemplate(stable []byte, hash, tool string) error {
 	var data struct {
 		Spec struct{ Template map[string]json.RawMessage } // keeps the fields that the Go types lack
 	}
-	if json.Unmarshal(stable.Data.Raw, &data) != nil || data.Spec.Template["spec"] == nil {
+	if json.Unmarshal(stable, &data) != nil || data.Spec.Template["spec"] == nil {
 		return fmt.Errorf("the stable revision %s contains no template; apply a manifest that works", hash)
 	}
 	data.Spec.Template["$patch"] = json.RawMessage(`"replace"`)
-	if resetNetwork { // the spec is an object with containers
-		data.Spec.Template["spec"] = bytes.Replace(data.Spec.Template["spec"], []byte("{"), []byte(`{"podNetwork":"Default",`), 1)
-	}
 	c.spec["template"] = data.Spec.Template
 	c.Message = fmt.Sprintf("The template returns from revision %s to the stable revision %s.", c.order.hash, hash)
 	if tool != "" {

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/control"
@@ -56,4 +57,20 @@ func TestAbortUndoesPodNetwork(t *testing.T) {
 			require.Equal(t, tt.warning != "", strings.Contains(warnings, "podNetwork"))
 		})
 	}
+}
+
+func TestSecondAbortLeavesTheRepairOfPodNetworkAlone(t *testing.T) {
+	s := canary(func(o *daemonset.Objects) {
+		o.Revisions[2].Data.Raw = bytes.Replace(o.Revisions[0].Data.Raw, []byte(`"containers"`), []byte(`"podNetwork":"Default","containers"`), 1)
+		o.DaemonSet.Spec.Template = corev1.PodTemplateSpec{}
+		require.NoError(t, json.Unmarshal(o.Revisions[2].Data.Raw, o.DaemonSet))
+		var stored struct {
+			Spec struct{ Template map[string]any }
+		}
+		require.NoError(t, json.Unmarshal(o.Revisions[2].Data.Raw, &stored))
+		delete(stored.Spec.Template, "$patch")
+		o.StoredTemplate, _ = json.Marshal(stored.Spec.Template)
+	})
+	_, err := control.Abort(s)
+	require.ErrorContains(t, err, "already that of the stable revision")
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"reflect"
 	"strconv"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -11,8 +12,10 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 
 	"github.com/daemonplan/daemonplan/daemonset/internal/defaults"
+	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 	"github.com/daemonplan/daemonplan/daemonset/internal/revisiondata"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
+	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
 
@@ -48,6 +51,7 @@ func Apply(stored, manifest *appsv1.DaemonSet) (*appsv1.DaemonSet, error) {
 func update(stored, sent *appsv1.DaemonSet) *appsv1.DaemonSet {
 	applied := stored.DeepCopy()
 	applied.TypeMeta, applied.Labels, applied.Annotations, applied.Spec = sent.TypeMeta, sent.Labels, sent.Annotations, sent.Spec
+	keepPodNetwork(&applied.Spec.Template, stored.Spec.Template.DeepCopy())
 	defaults.Set(applied)
 	if generation, ok := stored.Annotations[appsv1.DeprecatedTemplateGeneration]; ok {
 		applied.Annotations = merge(applied.Annotations, map[string]string{appsv1.DeprecatedTemplateGeneration: generation}, notIn(nil))
@@ -66,6 +70,17 @@ func update(stored, sent *appsv1.DaemonSet) *appsv1.DaemonSet {
 	}
 	applied.Generation++
 	return applied
+}
+
+// keepPodNetwork keeps the stored podNetwork if an update omits it, as Kubernetes v1.38 does. Before k8s.io/api v0.38, a dump has it as a mark.
+func keepPodNetwork(sent, stored *corev1.PodTemplateSpec) {
+	if sent.Spec.HostNetwork {
+		return
+	}
+	sent.Annotations = merge(stored.Annotations, sent.Annotations, func(key string) bool { return key == plain.MarkPrefix+"spec.podNetwork" })
+	if network := kube.Field(&stored.Spec, ".PodNetwork"); network.IsValid() && !kube.Field(&sent.Spec, ".PodNetwork").IsValid() {
+		reflect.ValueOf(&sent.Spec).Elem().FieldByName("PodNetwork").Set(network.Addr())
+	}
 }
 
 // mergeMetadata adds the stored metadata that the manifest does not remove.

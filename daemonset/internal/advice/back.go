@@ -117,7 +117,7 @@ func (s *Situation) stableFails() bool {
 
 // rollbackMessage is for the plan that gives up the current revision.
 func (s *Situation) rollbackMessage() (string, Step) {
-	if s.Rules.KeepSpec {
+	if s.NeedsRetry { // the rollback only rejects
 		return s.remedy(), Step{}
 	}
 	return "The template returns to the stable revision now.", s.undo("If that write fails,")

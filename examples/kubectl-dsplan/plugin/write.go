@@ -99,7 +99,7 @@ func (w *writer) snapshot(ctx context.Context, name string) (daemonset.Snapshot,
 		return s, err
 	}
 	// A listing also turns the fields that this program does not know into annotations. An abort must write the fields themselves.
-	stored, err := w.client.AppsV1().ControllerRevisions(ds.Namespace).List(ctx, metav1.ListOptions{})
+	stored, err := w.client.AppsV1().ControllerRevisions(ds.Namespace).List(ctx, metav1.ListOptions{LabelSelector: metav1.FormatLabelSelector(ds.Spec.Selector)})
 	for i := 0; err == nil && i < len(stored.Items); i++ {
 		if at := slices.IndexFunc(s.Objects.Revisions, func(r *appsv1.ControllerRevision) bool { return r.Name == stored.Items[i].Name }); at >= 0 {
 			s.Objects.Revisions[at].Data = stored.Items[i].Data
