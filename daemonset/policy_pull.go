@@ -31,10 +31,13 @@ func (a *attempt) unknownFields() []string {
 	return slices.Concat(a.history.unknownFields, plain.MarkedFields(a.template.Annotations))
 }
 
-// canPull reports whether an outdated pod has a pull pod, or can get one. A pull pod has the security context and other parts of
-// the template, so the Go value must contain all fields.
+// skipsPulls reports whether steering must do without new pull pods. They have the security context and other parts of the template,
+// so the Go value must contain all fields. A controller with such a template creates no pods at all.
+func (a *attempt) skipsPulls() bool { return a.options.Steer && len(a.unknownFields()) > 0 }
+
+// canPull reports whether an outdated pod has a pull pod, or can get one.
 func (a *attempt) canPull(outdated *corev1.Pod) bool {
-	return a.prePulls() && (a.pullOf(outdated) != nil || len(a.unknownFields()) == 0)
+	return a.prePulls() && (a.pullOf(outdated) != nil || !a.skipsPulls())
 }
 
 // undoes is false for the nodes that are left after an update has made its revision stable.

@@ -40,19 +40,20 @@ func UnknownFields(storedTemplate json.RawMessage) ([]string, error) {
 // maxUnknownFields is how many fields a warning names, so that the remedy fits into an event.
 const maxUnknownFields = 5
 
-// lacksFields reports whether the plan would create pods from a template that the Go types contain only in part.
-func (c *cluster) lacksFields() bool { return len(c.history.unknownFields) > 0 && !c.options.Steer }
-
-// reportUnknownFields adds an event that begins with the effect of the fields, and a warning that ends with the remark.
-func (c *cluster) reportUnknownFields(plan *Plan, fields []string, effect, remark string) {
-	if len(fields) == 0 {
-		return
+// planUnknownFields reports the fields of the template that new pods would lack.
+func (c *cluster) planUnknownFields(plan *Plan) {
+	if len(c.history.unknownFields) > 0 && !c.options.Steer {
+		c.reportUnknownFields(plan, c.history.unknownFields, "No pod is created or replaced")
 	}
+}
+
+// reportUnknownFields adds a warning, and an event that begins with the effect of the fields.
+func (c *cluster) reportUnknownFields(plan *Plan, fields []string, effect string) {
 	list := strings.Join(fields[:min(len(fields), maxUnknownFields)], ", ")
 	if len(fields) > maxUnknownFields {
 		list += " and more"
 	}
-	plan.Warnings = append(plan.Warnings, c.ds.warning(UnknownTemplateFields, errors.New(list+remark)))
+	plan.Warnings = append(plan.Warnings, c.ds.warning(UnknownTemplateFields, errors.New(list)))
 	plan.Events = append(plan.Events, Event{
 		Type:   corev1.EventTypeWarning,
 		Reason: EventUnknownTemplateFields,
@@ -64,7 +65,7 @@ func (c *cluster) reportUnknownFields(plan *Plan, fields []string, effect, remar
 // blockedByUnknownFields reports whether the sync has work to do for which the Go value of the template is not enough.
 func (c *cluster) blockedByUnknownFields() bool {
 	hasWork := c.history.kept == nil || c.manages() || c.outdated > 0 && !c.ds.onDelete
-	return hasWork && c.lacksFields()
+	return hasWork && len(c.history.unknownFields) > 0 && !c.options.Steer
 }
 
 // hashOf returns the revision hash in the labels of an object.

@@ -128,46 +128,6 @@ func TestRevisionIsWrittenAgainAfterUpgrade(t *testing.T) {
 	require.True(t, plan.Empty(), daemonset.Describe(plan))
 }
 
-// markUnknown gives the template a field that the Go types lack, in the form of package dump.
-func markUnknown(ds *appsv1.DaemonSet) {
-	ds.Spec.Template.Annotations = map[string]string{"unknown-field/spec.later": "1"}
-}
-
-func TestUnknownFieldsGetNoPullPod(t *testing.T) {
-	for _, fields := range []string{"prePull: true", "inPlace: true", "prePull: true, gate: drained", "prePull: true, " + production} {
-		for _, nodes := range []int{1, 3} {
-			l := newTimeline(t, nodes, 1, fields)
-			l.pull = func(p *corev1.Pod) corev1.PodStatus {
-				t.Errorf("%s: %s is created", fields, p.Name)
-				return pullDone()
-			}
-			l.edit(markUnknown)
-			l.release("v2")
-			l.run(10 * time.Second)
-			require.Len(t, l.plan.Warnings, 1, fields)
-			require.Equal(t, "spec.later; pods are replaced without a pull in advance", l.plan.Warnings[0].Detail)
-			l.run(time.Hour)
-			require.Len(t, l.nodesWith("v2"), nodes, fields)
-			require.Empty(t, l.stalled, fields)
-			require.Empty(t, l.plan.Warnings, "nothing is left to pull")
-		}
-	}
-}
-
-func TestBadReleaseWithUnknownFieldsStopsAtTheCanary(t *testing.T) {
-	l := newTimeline(t, 3, 1, "prePull: true, "+production)
-	l.crashImages("v2")
-	l.insists = true
-	l.edit(markUnknown)
-	l.release("v2")
-	for range 200 {
-		l.run(10 * time.Second)
-		require.LessOrEqual(t, len(l.nodesWith("v2")), 1)
-	}
-	require.True(t, l.plan.Rollout.IsRejected())
-	require.Len(t, l.nodesWith("v1"), 3)
-}
-
 // The API server would keep podNetwork, so a rollback that writes the template would begin another bad release.
 func TestRollbackOfPodNetworkKeepsTheTemplate(t *testing.T) {
 	if _, known := reflect.TypeFor[corev1.PodSpec]().FieldByName("PodNetwork"); !known {

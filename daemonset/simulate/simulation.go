@@ -17,6 +17,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset/internal/capacity"
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 	"github.com/daemonplan/daemonplan/daemonset/internal/method"
+	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 	"github.com/daemonplan/daemonplan/placement"
 	"github.com/daemonplan/daemonplan/rollout"
 	"github.com/daemonplan/daemonplan/rollout/policy"
@@ -34,7 +35,7 @@ type simulation struct {
 	strategy  appsv1.DaemonSetUpdateStrategy // that the update follows
 	declared  appsv1.DaemonSetUpdateStrategy // that Result.Final has
 	template  *corev1.PodSpec                // of the current revision
-	partial   bool                           // the template has unknown fields, so no pull pod is created
+	partial   bool                           // the template has unknown fields, so steering creates no pull pod
 	restores  bool                           // the simulation began with a rejected template, and the current revision is the stable one
 	matcher   *placement.Matcher             // for template
 	backoff   backoff.Store
@@ -107,7 +108,6 @@ func newSimulation(snapshot daemonset.Snapshot, o Options, plan daemonset.Plan) 
 		declared:  ds.Spec.UpdateStrategy,
 		template:  &ds.Spec.Template.Spec,
 		restores:  inspect.Restores(plan.Rollout),
-		partial:   slices.ContainsFunc(plan.Warnings, func(w daemonset.Warning) bool { return w.Reason == daemonset.UnknownTemplateFields }),
 		planner:   daemonset.NewPlanner(o.Plan),
 		backoff:   backoff.Store{Policy: o.Plan.Backoff},
 		suspended: snapshot.Suspended,
@@ -124,6 +124,8 @@ func newSimulation(snapshot daemonset.Snapshot, o Options, plan daemonset.Plan) 
 		},
 	}
 	if o.Steer {
+		unknown, _ := daemonset.UnknownFields(snapshot.Objects.StoredTemplate) // a plan exists, so it is valid or empty
+		s.partial = len(unknown)+len(plain.MarkedFields(ds.Spec.Template.Annotations)) > 0
 		s.steering, s.strategy = daemonset.NewPlanner(o.steering()), rollout.WithoutSurge(s.strategy)
 		ds.Spec.UpdateStrategy.Type = appsv1.OnDeleteDaemonSetStrategyType
 	}
