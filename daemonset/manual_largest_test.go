@@ -2,6 +2,7 @@ package daemonset_test
 
 import (
 	"fmt"
+	"maps"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -14,16 +15,20 @@ import (
 )
 
 // largestOverhead tries all combinations of the labels that the node lacks, and returns the most of each resource.
+// The value "-" means that the node can stay without the label.
 func largestOverhead(f *daemonset.Footprints, node *corev1.Node, possible map[string][]string) corev1.ResourceList {
 	for key, values := range possible {
+		rest, largest := maps.Clone(possible), corev1.ResourceList{}
+		delete(rest, key)
 		if metav1.HasLabel(node.ObjectMeta, key) || len(values) == 0 {
-			continue
+			values = []string{"-"}
 		}
-		largest := corev1.ResourceList{}
 		for _, value := range values {
 			next := node.DeepCopy()
-			metav1.SetMetaDataLabel(&next.ObjectMeta, key, value)
-			for name, amount := range largestOverhead(f, next, possible) {
+			if value != "-" {
+				metav1.SetMetaDataLabel(&next.ObjectMeta, key, value)
+			}
+			for name, amount := range largestOverhead(f, next, rest) {
 				if amount.Cmp(largest[name]) > 0 {
 					largest[name] = amount
 				}
@@ -71,6 +76,7 @@ func TestLargestOverhead(t *testing.T) {
 		{"each resource has its own worst zone", nil, map[string][]string{"zone": {"a", "b"}}, "3 1Gi"},
 		{"two labels together", nil, map[string][]string{"zone": {"a", "b"}, "capacity": {"reserved", "spot"}}, "5 1Gi"},
 		{"the label of the node wins", map[string]string{"zone": "a"}, map[string][]string{"zone": {"b"}}, "3 0"},
+		{"the label can be absent", nil, map[string][]string{"zone": {"a", "-"}}, "3 1Gi"},
 		{"no value", nil, map[string][]string{"zone": nil}, "1 1Gi"},
 	} {
 		got := largestOverhead(footprints, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Labels: tt.labels}}, tt.possible)

@@ -49,7 +49,7 @@ func Golden(t T, file string, plan daemonset.Plan) {
 }
 
 // GoldenText does the same as [Golden] for any text, for example of a simulation.
-// It writes the text without digests, so hashes match only across v0.35 to v0.38 of k8s.io/api.
+// It writes the text without digests, so hashes match only across v0.35 to v0.38 of k8s.io/api, with quantities below 100Ti.
 //
 // To match a hash of another version, it can need the template. It knows the templates that [DaemonSet], [Pod], [Snapshot],
 // [Load], [Compute] and [Golden] have seen. If you build or change a DaemonSet yourself, pass it to one of them first.
