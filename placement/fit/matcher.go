@@ -10,6 +10,7 @@
 //
 // Requests and declared features follow v1.38, whatever the version of the cluster. The overhead of a RuntimeClass thus counts
 // once, although the scheduler of v1.37.2 counts it twice for a running pod. Limits for swap and pids are no requests.
+// A container that was removed from a running pod, which is alpha in v1.38, counts only through the totals in the status.
 //
 // Node pressure has the same effect as in the kubelet of v1.37.2. It never prevents a critical pod. Disk and PID pressure
 // prevent all other pods. Memory pressure prevents only best-effort pods that do not tolerate it, and daemon pods tolerate

@@ -74,6 +74,7 @@ func hasMLDSAKey(v corev1.Volume) bool {
 	})
 }
 
+// hasOCIProfile is false for a missing field, because the text of an invalid Value is "<invalid Value>".
 func hasOCIProfile[T corev1.PodSpec | corev1.Container](of T) bool {
 	return kube.Field(of, ".SecurityContext.SeccompProfile.Type").String() == "OCI"
 }

@@ -116,7 +116,7 @@ var sources = []source{
 	}},
 	{"kubernetes/pkg/api/pod/util.go", []string{
 		"placement/fit/requests.go: [dD]efault*PodLevel*",
-		"daemonset/diff/apply.go daemonset/internal/revisiondata/network.go: *Template* dropDisabledFields",
+		"daemonset/diff/apply.go daemonset/internal/revisiondata/network.go: *Template* dropDisabledFields *Network*",
 	}},
 	{"kubernetes/pkg/apis/core/validation/validation.go", []string{
 		"placement/fit/resources.go: ValidateContainerResourceName",
