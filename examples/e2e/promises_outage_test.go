@@ -37,7 +37,7 @@ func outageScenarios() []policyScenario {
 			s.replaceInPolicy("5m", "2s")
 			s.waitForMessage(steer.Rejected, "a crash of the new pod")
 			s.waitForMessage(steer.Rejected, "Deploy another template.")
-			s.assertConditions(stalled)
+			s.waitForRejection("v1:3 v2:1", "v1:4")
 		}},
 		{"outage-of-canary-node", 4, outageOfCanaryNode},
 		{"outage-of-first-nodes", 6, outageOfFirstNodes},
