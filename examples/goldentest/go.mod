@@ -3,7 +3,7 @@ module github.com/daemonplan/daemonplan/examples/goldentest
 go 1.26.0
 
 require (
-	github.com/daemonplan/daemonplan v0.0.0-20261228233815-b8a510e44ed6
+	github.com/daemonplan/daemonplan v0.0.0-20261229001902-8f1120eedc28
 	k8s.io/api v0.37.2
 )
 
