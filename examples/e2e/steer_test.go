@@ -2,6 +2,8 @@ package e2e_test
 
 import (
 	"fmt"
+	"math"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -292,6 +294,13 @@ func steerRollbackScenarios() []scenario {
 				s.waitForPhase(steer.PartitionReached)
 				s.waitUntilIdle()
 				assert.Equal(s.t, "v1:20 v2:20", s.versions())
+				assert.LessOrEqual(s.t, s.worst(since), 4)
+
+				// From here on only the stock controller may delete pods. It can exceed the budget; see newMeasuredFixture.
+				s.allowed = append(s.allowed, witness.OverBudget)
+				deleting := regexp.MustCompile(`daemonset=` + s.ns + `/agent .*deletes=[1-9]`)
+				steeredDeletes := deleting.FindAllString(s.controller.Tail(math.MaxInt32), -1)
+				assert.NotEmpty(s.t, steeredDeletes)
 				s.change(func(ds *appsv1.DaemonSet) {
 					stock(ds)
 					delete(ds.Annotations, policy.Annotation)
@@ -303,7 +312,7 @@ func steerRollbackScenarios() []scenario {
 				})
 				s.waitForEvent("HandedBack")
 				assert.Equal(s.t, 40, s.replacements())
-				assert.LessOrEqual(s.t, s.worst(since), 4)
+				assert.Equal(s.t, steeredDeletes, deleting.FindAllString(s.controller.Tail(math.MaxInt32), -1), "steer deletes nothing after the hand-back")
 				s.rollout("status")
 			},
 		},
