@@ -8,6 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 	"github.com/daemonplan/daemonplan/placement"
 	"github.com/daemonplan/daemonplan/rollout"
 )
@@ -30,6 +31,7 @@ func (c *cluster) load(o Objects, allNodes map[string]*corev1.Node) error {
 	}
 	c.revision, c.hashes = c.history.current, c.history.hashes()
 	c.template = c.ds.podTemplate(c.revision, c.options.Placement)
+	c.unknownFields = slices.Concat(c.history.unknownFields, plain.MarkedFields(c.template.Annotations))
 	c.readPolicy()
 	if allNodes != nil && c.options.Scheduling == nil && !c.rollout.Policy.Rules.KeepStable { // otherwise the matcher does not decide alone
 		c.allNodes = allNodes

@@ -24,7 +24,7 @@ func (a *attempt) originOf(pod *corev1.Pod) origin {
 		return o
 	}
 	o := origin{reason: RevisionUnknown}
-	if i := slices.IndexFunc(a.history.old, func(r *revision) bool { return r.hash == hash }); i >= 0 && len(a.unknownFields()) == 0 {
+	if i := slices.IndexFunc(a.history.old, func(r *revision) bool { return r.hash == hash }); i >= 0 && len(a.unknownFields) == 0 {
 		if template, err := revisiondata.Decode(a.history.old[i].obj.Data.Raw); err == nil && len(plain.MarkedFields(template.Annotations)) == 0 {
 			o.template = withRevision(template, hash, a.options.Placement)
 			o.reason = Reason(method.WhyNoPatch(o.template, a.template))

@@ -11,7 +11,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset/internal/method"
-	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/internal/pulls"
 	"github.com/daemonplan/daemonplan/rollout"
@@ -26,14 +25,9 @@ func (a *attempt) prePulls() bool {
 	return a.state.Rules.Method.PrePull || a.state.Rules.Method.InPlace
 }
 
-// unknownFields returns the fields that the Go value of the template lacks, also those of a dump.
-func (a *attempt) unknownFields() []string {
-	return slices.Concat(a.history.unknownFields, plain.MarkedFields(a.template.Annotations))
-}
-
 // skipsPulls reports whether steering must do without new pull pods. They have the security context and other parts of the template,
 // so the Go value must contain all fields. A controller with such a template creates no pods at all.
-func (a *attempt) skipsPulls() bool { return a.options.Steer && len(a.unknownFields()) > 0 }
+func (a *attempt) skipsPulls() bool { return a.options.Steer && len(a.unknownFields) > 0 }
 
 // canPull reports whether an outdated pod has a pull pod, or can get one.
 func (a *attempt) canPull(outdated *corev1.Pod) bool {
