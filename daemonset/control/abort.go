@@ -25,7 +25,7 @@ import (
 // template of the stable revision unless the policy has keepSpec or is unknown. It returns an error if the stable revision is unknown, deleted
 // or current.
 //
-// Kubernetes cannot remove podNetwork from a template. If only the stable revision lacks that field, a controller returns the pods
+// Kubernetes cannot remove podNetwork from a template. If the rejected revision has added that field, a controller returns the pods
 // as with keepSpec. With steering, the template gets the value Default.
 //
 // [Change.Patch] does all this in one request. Use [Change.AfterOrder] if a deploy tool or an operator manages the DaemonSet.
@@ -66,8 +66,8 @@ func AbortRevision(s daemonset.Snapshot, expected string) (Change, error) {
 	return c, nil
 }
 
-// returnTo writes the stable template, or reports that the template stays. If the API server would keep podNetwork, it cannot store
-// that template. A controller then returns the pods by itself. Otherwise the nearest template must do, which is a new revision.
+// returnTo writes the stable template, or reports that the template stays. If the API server would keep podNetwork, a controller
+// returns the pods by itself. Steering cannot, so it gets the stable template with podNetwork Default, which is a new revision.
 func (c *Change) returnTo(stable *appsv1.ControllerRevision, o *daemonset.Objects, plan *daemonset.Plan, tool string) (keepSpec bool, err error) {
 	const cause = "Kubernetes cannot remove podNetwork from a template. "
 	current, _ := json.Marshal(o.DaemonSet) // has the field since k8s.io/api v0.38
@@ -83,7 +83,7 @@ func (c *Change) returnTo(stable *appsv1.ControllerRevision, o *daemonset.Object
 		case bytes.Equal(revisiondata.WithoutRestart(target), revisiondata.WithoutRestart(current)): // a second abort would stop the repair
 			return false, fmt.Errorf("the template is already that of the stable revision %s, with podNetwork: Default", hash)
 		case keepSpec:
-			c.warn(cause + "To undo it, deploy podNetwork: Default.")
+			c.warn(cause + "To undo it, deploy podNetwork: Default in a template that works.")
 		default:
 			c.warn(cause + "It is set to Default, so the template is a new revision, which updates all pods as the policy says.")
 		}

@@ -27,8 +27,8 @@ func TestAbortUndoesPodNetwork(t *testing.T) {
 	}{
 		{name: "steering", rejected: isolated, template: true, want: "Default", warning: "It is set to Default"},
 		{name: "already Default", rejected: `"podNetwork":"Default",`, template: true, want: "Default", warning: "It is set to Default"},
-		{name: "controller", rejected: isolated, give: []edit{runBy("daemonplan-controller")}, warning: "deploy podNetwork: Default"},
-		{name: "keepSpec", rejected: isolated, give: []edit{keepSpec}, warning: "deploy podNetwork: Default"},
+		{name: "controller", rejected: isolated, give: []edit{runBy("daemonplan-controller")}, warning: "deploy podNetwork: Default in a template that works"},
+		{name: "keepSpec", rejected: isolated, give: []edit{keepSpec}, warning: "deploy podNetwork: Default in a template that works"},
 		{name: "back to hostNetwork, which drops the field", stable: `"hostNetwork":true,`, rejected: isolated, template: true},
 		{name: "back to isolation", stable: isolated, rejected: `"podNetwork":"Default",`, template: true, want: "Isolated"},
 		{name: "without the field", template: true},
