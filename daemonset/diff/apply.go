@@ -21,7 +21,7 @@ import (
 
 // Apply returns the DaemonSet that an API server of Kubernetes v1.37.2 stores for a new spec. It adds the defaults
 // of the API, and ignores the status and other fields that the server sets. If the spec changes, the generation grows by
-// one. If stored is nil, the DaemonSet does not exist, and the result has generation 1 and no UID.
+// one. If stored is nil, the DaemonSet does not exist, and the result has generation 1 and no UID. As in v1.38, an omitted podNetwork stays.
 //
 // The spec is that of the manifest, which suits a changed copy of the stored DaemonSet. For a file that a user wrote, use [Merge].
 // Stored labels and annotations stay if the last applied manifest did not contain them.

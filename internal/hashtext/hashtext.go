@@ -21,7 +21,7 @@ func Of(template corev1.PodTemplateSpec) string {
 // because hashes decide about collisions and the names of pods.
 func PinForTests() {
 	const version = 37
-	if sample := (corev1.PodTemplateSpec{}); In(sample, version) != Of(sample) {
+	if sample := (corev1.PodTemplateSpec{}); In(sample, version) != Of(sample) { // with v0.37 itself, the tests keep the path of the programs
 		pinned = version
 	}
 }

@@ -23,8 +23,10 @@ func Pod(pod *corev1.Pod) *corev1.Pod {
 		for i := range containers {
 			c := &containers[i]
 			c.Resources.Requests = kube.ContainerRequests(c)
-			for j := 0; spec.HostNetwork && j < len(c.Ports); j++ {
-				fill(&c.Ports[j].HostPort, c.Ports[j].ContainerPort)
+			for j, port := range c.Ports {
+				if spec.HostNetwork {
+					fill(&c.Ports[j].HostPort, port.ContainerPort)
+				}
 			}
 		}
 	}

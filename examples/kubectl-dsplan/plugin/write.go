@@ -98,15 +98,18 @@ func (w *writer) snapshot(ctx context.Context, name string) (daemonset.Snapshot,
 	if err != nil {
 		return s, err
 	}
-	// A listing also turns the fields that this program does not know into annotations. An abort must write the fields themselves.
+	// readSnapshot turns unknown fields into annotations, but an abort must write the fields themselves.
 	stored, err := w.client.AppsV1().ControllerRevisions(ds.Namespace).List(ctx, metav1.ListOptions{LabelSelector: metav1.FormatLabelSelector(ds.Spec.Selector)})
-	for i := 0; err == nil && i < len(stored.Items); i++ {
-		if at := slices.IndexFunc(s.Objects.Revisions, func(r *appsv1.ControllerRevision) bool { return r.Name == stored.Items[i].Name }); at >= 0 {
-			s.Objects.Revisions[at].Data = stored.Items[i].Data
+	if err != nil {
+		return s, err
+	}
+	for _, revision := range stored.Items {
+		if at := slices.IndexFunc(s.Objects.Revisions, func(r *appsv1.ControllerRevision) bool { return r.Name == revision.Name }); at >= 0 {
+			s.Objects.Revisions[at].Data = revision.Data
 		}
 	}
 	s.Objects.DaemonSet = ds
-	return s, err
+	return s, nil
 }
 
 // sendInTwoSteps repeats the order of a change until a program has recorded it, and then sends and returns the rest.
