@@ -1,12 +1,15 @@
 package explain
 
 import (
+	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 	"github.com/daemonplan/daemonplan/internal/holders"
 	"github.com/daemonplan/daemonplan/placement"
 )
@@ -24,7 +27,8 @@ type Finding struct {
 	Toleration *corev1.Toleration `json:"toleration,omitempty"`
 
 	// Label resolves the problem if the user changes the node. It is nil if a label cannot resolve the problem, or if
-	// it must be a number. It is also nil for a label that says what the node is, such as its operating system or role.
+	// it must be a number. It is also nil for a label of Kubernetes or a cloud that says what the node is, such as its
+	// operating system. Remedy says whether a program may own the label or the taint.
 	Label *Label `json:"label,omitempty"`
 }
 
@@ -63,37 +67,64 @@ func OfFinding(f placement.Finding, spec *corev1.PodSpec, node *corev1.Node) Fin
 	case f.Detail != "":
 		explained.Problem += ": " + f.Detail
 	}
+	explained.Remedy = cmp.Or(whyNoPod(node, f.Taint), explained.Remedy)
 	return explained
+}
+
+// whyNoPod returns why the node is better left without a pod; usually nothing. Without the node, the taint can show that.
+func whyNoPod(node *corev1.Node, taint corev1.Taint) string {
+	node = cmp.Or(node, &corev1.Node{Spec: corev1.NodeSpec{Taints: []corev1.Taint{taint}}})
+	switch {
+	case inspect.Removal(node) != "":
+		return inspect.RemovalAdvice
+	case inspect.Virtual(node) != "":
+		return "Leave this as it is, because the node is virtual, and runs no daemons."
+	}
+	return ""
 }
 
 func (f *Finding) explainTaint(taint corev1.Taint) {
 	f.Problem = "taint " + taint.ToString() + " is not tolerated"
 	f.Toleration = &corev1.Toleration{Key: taint.Key, Operator: corev1.TolerationOpExists, Effect: taint.Effect}
-	f.Remedy = fmt.Sprintf("%s To ignore it, add a toleration to the pod template: key %s, operator Exists, effect %s.",
-		taintRemoval(taint.Key), taint.Key, taint.Effect)
+	owner, when := taintOwner(taint.Key)
+	if f.Remedy = owner; when != "" {
+		f.Remedy += fmt.Sprintf(" If the pod must run %s, add a toleration to the pod template, which replaces all pods: key %s, operator Exists, effect %s.",
+			when, taint.Key, taint.Effect)
+	}
 }
 
-// taintRemoval says when or how a taint is removed from the node.
-func taintRemoval(key string) string {
+// startTaint matches the taints that keep pods off a node until a program, such as a network or storage plugin, has prepared it.
+var startTaint = regexp.MustCompile(`(?i)(not|un)[-_]?(ready|initiali[sz]ed|registered)|readiness|start-?up|bootstrap|cluster-autoscaler\.kubernetes\.io/`)
+
+// taintOwner says who removes a taint, and when a toleration is right. The second result is empty if it never is.
+func taintOwner(key string) (owner, when string) {
+	const meanwhile, everywhere = "before that", "on every node with this taint"
 	switch key {
 	case corev1.TaintNodeNotReady:
-		return "Kubernetes removes the taint when the node is ready."
+		return "Kubernetes removes the taint when the node is ready.", meanwhile
 	case corev1.TaintNodeUnreachable:
-		return "Kubernetes removes the taint when the kubelet reports the status of the node again."
+		return "Kubernetes removes the taint when the kubelet reports the status of the node again.", meanwhile
 	case corev1.TaintNodeUnschedulable:
-		return "To remove the taint, uncordon the node."
+		return "Someone has cordoned the node. The taint goes when they end their maintenance.", meanwhile
 	case corev1.TaintNodeMemoryPressure, corev1.TaintNodeDiskPressure, corev1.TaintNodePIDPressure:
-		return "Kubernetes removes the taint when the pressure ends."
+		return "Kubernetes removes the taint when the pressure ends.", meanwhile
 	case corev1.TaintNodeNetworkUnavailable:
-		return "Kubernetes removes the taint when the network of the node is available."
-	case corev1.TaintNodeOutOfService:
-		return "Remove the taint when the node is back in service."
+		return "Kubernetes removes the taint when the network of the node is available.", meanwhile
+	case corev1.TaintNodeOutOfService, "node.cloudprovider.kubernetes.io/shutdown":
+		return "The node is marked as shut down, so no pod can run there. Whoever has set the taint removes it when the node is back in service.", ""
+	case "node.cloudprovider.kubernetes.io/uninitialized":
+		return "The cloud controller manager removes the taint when it has initialized the node. " + checkProgram, meanwhile
 	}
-	if fixedNodeKey.MatchString(key) {
-		return "Do not remove this taint, because it describes the platform or role of the node."
+	switch {
+	case startTaint.MatchString(key):
+		return "A program removes the taint when it has prepared the node. " + checkProgram, meanwhile
+	case fixedNodeKey.MatchString(key), roleKey.MatchString(key):
+		return "Do not remove this taint, because it describes the platform or role of the node.", everywhere
 	}
-	return "To resolve this, remove the taint from the node."
+	return "Find out who has set the taint, and why. If it is your own, you can remove it, which lets other pods onto the node too.", everywhere
 }
+
+const checkProgram = "If it stays, check that program, because a removal by hand skips its work."
 
 // clause returns a sentence as a part of another one.
 func clause(sentence string) string {

@@ -31,6 +31,10 @@ func TestOfFinding(t *testing.T) {
 	requires := func(key string, operator corev1.NodeSelectorOperator, values ...string) *corev1.PodSpec {
 		return required(corev1.NodeSelectorRequirement{Key: key, Operator: operator, Values: values})
 	}
+	const (
+		missing = "If an operator sets this label, check that operator. If it is your own, "
+		present = "Find out who owns this label, because an operator or other workloads can depend on it. If it is your own, "
+	)
 	tests := []struct {
 		name   string
 		spec   *corev1.PodSpec
@@ -39,15 +43,15 @@ func TestOfFinding(t *testing.T) {
 		remedy string
 		label  *explain.Label
 	}{
-		{"In", requires("cores", corev1.NodeSelectorOpIn, "8", "16", "32"), node, "the node affinity requires the node label cores to be 8, 16 or 32; the node has 4 (NodeAffinityMismatch)", "To resolve this, set the node label cores to 8, 16 or 32.", &explain.Label{Key: "cores", Values: []string{"8", "16", "32"}}},
-		{"In, no such label", requires("gpu", corev1.NodeSelectorOpIn, "yes"), node, "the node affinity requires the node label gpu to be yes; the node does not have this label (NodeAffinityMismatch)", "To resolve this, set the node label gpu to yes.", &explain.Label{Key: "gpu", Values: []string{"yes"}}},
-		{"In, many", requires("cores", corev1.NodeSelectorOpIn, strings.Split("0123456789", "")[5:]...), node, "the node affinity requires the node label cores to be 5, 6, 7, 8 or 9; the node has 4 (NodeAffinityMismatch)", "To resolve this, set the node label cores to 5, 6, 7, 8 or 9.", &explain.Label{Key: "cores", Values: []string{"5", "6", "7", "8", "9"}}},
-		{"NotIn", requires("cores", corev1.NodeSelectorOpNotIn, "4"), node, "the node affinity requires the node label cores not to be 4; the node has 4 (NodeAffinityMismatch)", "To resolve this, remove the node label cores or set it to a value other than 4.", &explain.Label{Key: "cores", Absent: true}},
-		{"Exists", requires("gpu", corev1.NodeSelectorOpExists), node, "the node affinity requires the node label gpu to exist; the node does not have this label (NodeAffinityMismatch)", "To resolve this, add the node label gpu.", &explain.Label{Key: "gpu"}},
-		{"DoesNotExist", requires("empty", corev1.NodeSelectorOpDoesNotExist), node, `the node affinity requires the node label empty not to exist; the node has "" (NodeAffinityMismatch)`, "To resolve this, remove the node label empty.", &explain.Label{Key: "empty", Absent: true}},
-		{"Gt", requires("cores", corev1.NodeSelectorOpGt, "7"), node, "the node affinity requires the node label cores to be greater than 7; the node has 4 (NodeAffinityMismatch)", "To resolve this, set the node label cores to an integer greater than 7.", nil},
-		{"Lt", requires("cores", corev1.NodeSelectorOpLt, "2"), node, "the node affinity requires the node label cores to be less than 2; the node has 4 (NodeAffinityMismatch)", "To resolve this, set the node label cores to an integer less than 2.", nil},
-		{"node selector", &corev1.PodSpec{NodeSelector: map[string]string{"cores": "8"}}, node, "the node selector requires the node label cores to be 8; the node has 4 (NodeSelectorMismatch)", "To resolve this, set the node label cores to 8.", &explain.Label{Key: "cores", Values: []string{"8"}}},
+		{"In", requires("cores", corev1.NodeSelectorOpIn, "8", "16", "32"), node, "the node affinity requires the node label cores to be 8, 16 or 32; the node has 4 (NodeAffinityMismatch)", present + "set the node label cores to 8, 16 or 32.", &explain.Label{Key: "cores", Values: []string{"8", "16", "32"}}},
+		{"In, no such label", requires("gpu", corev1.NodeSelectorOpIn, "yes"), node, "the node affinity requires the node label gpu to be yes; the node does not have this label (NodeAffinityMismatch)", missing + "set the node label gpu to yes.", &explain.Label{Key: "gpu", Values: []string{"yes"}}},
+		{"In, many", requires("cores", corev1.NodeSelectorOpIn, strings.Split("0123456789", "")[5:]...), node, "the node affinity requires the node label cores to be 5, 6, 7, 8 or 9; the node has 4 (NodeAffinityMismatch)", present + "set the node label cores to 5, 6, 7, 8 or 9.", &explain.Label{Key: "cores", Values: []string{"5", "6", "7", "8", "9"}}},
+		{"NotIn", requires("cores", corev1.NodeSelectorOpNotIn, "4"), node, "the node affinity requires the node label cores not to be 4; the node has 4 (NodeAffinityMismatch)", present + "remove the node label cores or set it to a value other than 4.", &explain.Label{Key: "cores", Absent: true}},
+		{"Exists", requires("gpu", corev1.NodeSelectorOpExists), node, "the node affinity requires the node label gpu to exist; the node does not have this label (NodeAffinityMismatch)", missing + "add the node label gpu.", &explain.Label{Key: "gpu"}},
+		{"DoesNotExist", requires("empty", corev1.NodeSelectorOpDoesNotExist), node, `the node affinity requires the node label empty not to exist; the node has "" (NodeAffinityMismatch)`, present + "remove the node label empty.", &explain.Label{Key: "empty", Absent: true}},
+		{"Gt", requires("cores", corev1.NodeSelectorOpGt, "7"), node, "the node affinity requires the node label cores to be greater than 7; the node has 4 (NodeAffinityMismatch)", present + "set the node label cores to an integer greater than 7.", nil},
+		{"Lt", requires("cores", corev1.NodeSelectorOpLt, "2"), node, "the node affinity requires the node label cores to be less than 2; the node has 4 (NodeAffinityMismatch)", present + "set the node label cores to an integer less than 2.", nil},
+		{"node selector", &corev1.PodSpec{NodeSelector: map[string]string{"cores": "8"}}, node, "the node selector requires the node label cores to be 8; the node has 4 (NodeSelectorMismatch)", present + "set the node label cores to 8.", &explain.Label{Key: "cores", Values: []string{"8"}}},
 		{"node name", &corev1.PodSpec{NodeName: "b"}, node, "spec.nodeName of the pod template is b (NodeNameMismatch)", "To resolve this, remove spec.nodeName from the pod template, or set it to this node.", nil},
 		{"cordoned node", &corev1.PodSpec{}, cordoned, "", "", nil},
 	}
@@ -88,7 +92,7 @@ func TestOfFindingWithTaint(t *testing.T) {
 	for key, want := range map[string]string{
 		corev1.TaintNodeNotReady:           "when the node is ready",
 		corev1.TaintNodeUnreachable:        "when the kubelet reports the status of the node again",
-		corev1.TaintNodeUnschedulable:      "uncordon the node",
+		corev1.TaintNodeUnschedulable:      "when they end their maintenance",
 		corev1.TaintNodeDiskPressure:       "when the pressure ends",
 		corev1.TaintNodeNetworkUnavailable: "when the network of the node is available",
 		corev1.TaintNodeOutOfService:       "back in service",

@@ -61,7 +61,7 @@ func (e *NodeExplanation) groupKey() string {
 		fmt.Fprintln(&key, e.Method)
 	}
 	for i := range e.Findings {
-		fmt.Fprintf(&key, "%s %q %q\n", e.Findings[i].Code, e.Findings[i].Field, e.Findings[i].Problem)
+		fmt.Fprintf(&key, "%s %q %q %q\n", e.Findings[i].Code, e.Findings[i].Field, e.Findings[i].Problem, e.Findings[i].Remedy)
 	}
 	for _, p := range e.Pods {
 		fmt.Fprintln(&key, p.State, p.Health, p.Counts)

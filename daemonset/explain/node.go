@@ -2,6 +2,7 @@ package explain
 
 import (
 	"cmp"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -36,6 +37,8 @@ type NodeExplanation struct {
 	NeedsHelp daemonset.Reason `json:"needsHelp,omitempty"`
 	// Problems are those that package status reports for the node.
 	Problems []status.Problem `json:"problems,omitempty"`
+	// At is the time of the snapshot, from which the text gives the duration of a problem.
+	At time.Time `json:"-"`
 }
 
 // Waits reports whether the plan does not change the node now, but the node is not complete.
@@ -116,12 +119,14 @@ type explainer struct {
 	actions  map[string][]Action         // by node
 	problems map[string][]status.Problem // by node
 	rollout  *daemonset.Rollout
+	operator string // see inspect.Operator
+	now      time.Time
 
 	leftOut, needHelp map[string]daemonset.Reason // by node
 }
 
 func newExplainer(s daemonset.Snapshot, p daemonset.Plan, o status.Options) *explainer {
-	e := &explainer{Index: inspect.NewIndex(s, p), actions: map[string][]Action{}, rollout: p.Rollout}
+	e := &explainer{Index: inspect.NewIndex(s, p), actions: map[string][]Action{}, rollout: p.Rollout, now: s.Now}
 	if r := p.Rollout; r != nil {
 		e.leftOut, e.needHelp = reasonsByNode(r.LeftOutBy), reasonsByNode(r.NeedHelpBy)
 	}
@@ -130,7 +135,7 @@ func newExplainer(s daemonset.Snapshot, p daemonset.Plan, o status.Options) *exp
 		e.problems[problem.Node] = append(e.problems[problem.Node], problem)
 	}
 	if ds := s.Objects.DaemonSet; ds != nil {
-		e.template = inspect.Template(ds, &p).Spec
+		e.template, e.operator = inspect.Template(ds, &p).Spec, inspect.Operator(ds)
 	}
 	for _, c := range p.Creates {
 		e.actions[c.Node] = append(e.actions[c.Node], Action{Verb: CreatePod, Reason: c.Reason, Why: meaningIn(e.rollout, c.Reason)})
@@ -156,6 +161,7 @@ func (e *explainer) node(report *daemonset.NodeReport) NodeExplanation {
 		Analysis: report.Analysis,
 		Until:    report.Until,
 		Problems: e.problems[report.Name],
+		At:       e.now,
 	}
 	explanation.LeftOut, explanation.NeedsHelp = e.leftOut[report.Name], e.needHelp[report.Name]
 	for _, f := range report.Placement.Findings {
@@ -167,9 +173,13 @@ func (e *explainer) node(report *daemonset.NodeReport) NodeExplanation {
 	return explanation
 }
 
-// meaningOfWait takes the next step from the account of the rollout if only an approval, a verdict or time is missing.
+// meaningOfWait adds who deletes the pod, and takes the next step from the account of the rollout if only an approval, a verdict or time is missing.
 func (e *explainer) meaningOfWait(reason daemonset.Reason) Meaning {
+	m := meaningIn(e.rollout, reason)
 	switch r := e.rollout; {
+	case reason == daemonset.UpdateOnDelete && e.operator != "":
+		m.Next = inspect.OperatorDeletes(e.operator, "the pod")
+		m.Next = strings.ToUpper(m.Next[:1]) + m.Next[1:] + "."
 	case r == nil, reason != daemonset.CanaryIncomplete && reason != daemonset.LowerRanksFirst: // the node waits for no stage
 	case r.Phase == rollout.AwaitingApproval:
 		return Meaning{Means: "The pod is outdated, and the update waits for an approval.", Next: r.Message}
@@ -181,7 +191,7 @@ func (e *explainer) meaningOfWait(reason daemonset.Reason) Meaning {
 			Next:  "The stage is complete if they stay ready.",
 		}
 	}
-	return meaningIn(e.rollout, reason)
+	return m
 }
 
 func decisionText(d placement.Decision) string {

@@ -1,6 +1,7 @@
 package explain
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -14,9 +15,15 @@ import (
 // maxValues limits the values in a sentence and in a Label, because a requirement can accept thousands.
 const maxValues = 8
 
-// fixedNodeKey matches the keys of labels and taints that say what a node is, such as its system, role or place.
-var fixedNodeKey = regexp.MustCompile(`^(node-role|topology|failure-domain\.beta)\.kubernetes\.io/|^type$|^virtual-kubelet\.io/|` +
-	`(^|/)(os|arch|role|hostname|windows-build|instance-type|compute-type|control-?plane|master)$`)
+var (
+	// fixedNodeKey matches the keys with which Kubernetes and clouds say what a node is, such as its system or place.
+	fixedNodeKey = regexp.MustCompile(`^(topology|failure-domain\.beta)\.kubernetes\.io/|^virtual-kubelet\.io/|/compute-type$|` +
+		`(^|\.)kubernetes\.io/(os|arch|hostname|windows-build|instance-type|control-?plane|master)$`)
+	// roleKey matches the keys that say what a node is for, or is. Users set them too.
+	roleKey = regexp.MustCompile(`^node-role\.kubernetes\.io/|(^|/)(os|arch|role|control-?plane|master)$`)
+	// programLabel matches KEY=VALUE if a cloud or a program describes the node with it, or has paused the node.
+	programLabel = regexp.MustCompile(`(?i)^[^/]*(feature\.node\.kubernetes\.io|(nvidia|google|amazonaws|azure)\.com|karpenter\.[^/]+)/|=.*(pause|upgrad|draining)`)
+)
 
 // explainRequirement explains a requirement of the node selector or node affinity that the node does not meet.
 func (f *Finding) explainRequirement(r corev1.NodeSelectorRequirement, node *corev1.Node) {
@@ -54,11 +61,23 @@ func (f *Finding) explainRequirement(r corev1.NodeSelectorRequirement, node *cor
 		source = "node selector"
 	}
 	f.Problem = fmt.Sprintf("the %s requires %s %s", source, label, condition)
-	f.Remedy = "To resolve this, " + f.Remedy + "."
 	f.Has = labelText(r.Key, node)
-	if fixedNodeKey.MatchString(r.Key) {
-		f.Label = nil
-		f.Remedy = "Do not change this label, because it describes the platform, role or location of the node. If the pod must run here, change the " + source + " in the pod template."
+	f.askForOwner(r, cmp.Or(node, &corev1.Node{}), source)
+}
+
+// askForOwner turns the change of a label in Remedy into advice. Only the owner of a label may change it.
+func (f *Finding) askForOwner(r corev1.NodeSelectorRequirement, node *corev1.Node, source string) {
+	value, exists := node.Labels[r.Key]
+	otherWay := " If the pod must run here, change the " + source + " in the pod template."
+	switch {
+	case fixedNodeKey.MatchString(r.Key), r.Key == "type" && slices.Contains(r.Values, "virtual-kubelet"):
+		f.Label, f.Remedy = nil, "Do not change this label, because it describes the platform, role or location of the node."+otherWay
+	case programLabel.MatchString(r.Key + "=" + value):
+		f.Remedy = "A program probably owns this label, and uses it to describe or pause the node. Check that program, because a change by hand overrides it."
+	case exists || roleKey.MatchString(r.Key):
+		f.Remedy = "Find out who owns this label, because an operator or other workloads can depend on it. If it is your own, " + f.Remedy + "."
+	default:
+		f.Remedy = "If an operator sets this label, check that operator. If it is your own, " + f.Remedy + "."
 	}
 }
 

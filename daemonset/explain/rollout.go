@@ -32,7 +32,7 @@ func (d *description) addRollout(e *NodeExplanation) bool {
 		d.Add(1, label+string(reason))
 		return true
 	case reason == daemonset.Reason(rollout.NodeDown): // the usual sentences are about an outdated pod
-		why = Meaning{Means: "The node is not ready.", Next: "Repair the node, or delete it if it no longer exists."}
+		why = Meaning{Means: "The node is not ready.", Next: "Find out why, unless it is in maintenance or is being removed."}
 	}
 	d.Add(1, label+string(reason)+": "+why.Means+" "+why.Next)
 	return true

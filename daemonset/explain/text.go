@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/daemonplan/daemonplan/daemonset"
-	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 	"github.com/daemonplan/daemonplan/daemonset/status"
 )
@@ -44,13 +43,13 @@ func DescribeGroups(groups []Group, names int) string {
 }
 
 // DescribeCauses is like [DescribeGroups], but adds the faults of each group with their evidence and the next step. If nodes
-// have the same cause, it shows the first of them.
+// have the same fault, it shows the first of them.
 func DescribeCauses(groups []Group, names int) string {
 	var lines plain.Lines
 	for i := range groups {
 		lines.WriteString(DescribeGroups(groups[i:i+1], names))
 		faults := slices.DeleteFunc(slices.Clone(groups[i].Problems), func(p status.Problem) bool { return p.Next == "" && p.Evidence == "" })
-		for _, equal := range inspect.GroupBy(faults, (*status.Problem).Label) {
+		for _, equal := range status.Grouped(faults) {
 			var nodes []string
 			for j := range equal {
 				nodes = append(nodes, equal[j].Node)
@@ -59,7 +58,7 @@ func DescribeCauses(groups []Group, names int) string {
 			if len(groups[i].Nodes) > 1 {
 				cause += " on " + plain.Nodes(slices.Compact(nodes), names)
 			}
-			lines.Add(1, cause)
+			lines.Add(1, plain.Words(cause, plain.For(equal[0].Since, groups[i].Explanation.At)))
 			for _, line := range equal[0].Lines() {
 				lines.Add(2, line)
 			}

@@ -3,6 +3,8 @@ package status
 import (
 	"cmp"
 	"fmt"
+	"maps"
+	"regexp"
 	"slices"
 	"strconv"
 	"time"
@@ -11,6 +13,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 )
 
@@ -50,11 +53,38 @@ func (e *evaluation) deletedPods(p Problem, creates event, replaced int) (Proble
 	}
 	newNodes, newPods := e.createdSince(creates.first)
 	p.Since, p.Text = jsonTime(creates.first), fmt.Sprintf("the controller has created %d pods for %s", creates.count, plain.Count(e.report.Counts.Desired, "node"))
-	p.Next = "Find what deletes the pods, such as an autoscaler, a descheduler, or a label or taint that comes and goes. See the events: " + e.commands(&p).events
+	p.Next = "Find what deletes the pods, such as an autoscaler, a descheduler, or a label or taint that comes and goes. See the events: " + e.commands(&p).allEvents
 	// A few new pods and many creates also follow from nodes that have left, but the controller deletes no pods there.
-	_, deletes := newest(e.events.ofOwner, func(v event) bool { return v.Reason == "SuccessfulDelete" && v.count >= minChanges })
+	deleted, deletes := newest(e.events.ofOwner, func(v event) bool { return v.Reason == "SuccessfulDelete" && v.count >= minChanges })
+	evictions := e.evictions()
+	if last, _ := newest(evictions, func(event) bool { return true }); len(evictions) >= minSeries && 2*len(evictions) > deleted.count {
+		p.note("", last.reporter()+" has reported the end of "+plain.Count(len(evictions), "pod")+"; "+last.text())
+		p.Next = "Find out why " + last.reporter() + " evicts the pods. Correct that, or exclude the DaemonSet from it. See the events: " + e.commands(&p).allEvents
+	}
 	widespread := deletes || 2*replaced > e.report.Counts.Desired
 	return p, widespread && replaced > newNodes && isFast(creates.count/max(newPods, 1), creates.last.Sub(creates.first))
+}
+
+var (
+	// eviction matches the words with which programs report that they remove a pod.
+	eviction = regexp.MustCompile(`(?i)evict|desched|preempt|delet|kill|terminat|drain`)
+	// noEviction matches the reason and message of an event about a failure, about any end of a container, or about a revoked eviction.
+	noEviction = regexp.MustCompile(`^(Failed|Killing )| Cancelling `)
+)
+
+// evictions returns the events of the program that has removed the most pods.
+func (e *evaluation) evictions() []event {
+	var found []event
+	for _, pod := range slices.Sorted(maps.Keys(e.events.ofPod)) {
+		v, ok := newest(e.events.ofPod[pod], func(v event) bool {
+			text := plain.Words(v.Reason, v.Message, v.Action, v.reporter())
+			return endsPod(v.Reason) || v.reporter() != "kubelet" && eviction.MatchString(text) && !noEviction.MatchString(text)
+		})
+		if ok && inspect.PrefixOf(pod) == inspect.PodPrefix(e.ds.Name) {
+			found = append(found, v)
+		}
+	}
+	return append(largestFirst(inspect.GroupBy(found, (*event).reporter)), nil)[0]
 }
 
 // isChurnRecent reports whether a pod or an event is new enough for churn to be going on. Clients delay frequent events.

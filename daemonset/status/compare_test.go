@@ -135,7 +135,7 @@ func TestComparison(t *testing.T) {
 		{"system beside a sick node", []group{nodes(1, windows, pull), nodes(1, crash), nodes(2)}, "only node with kubernetes.io/os=windows, works on 2 other", "^Keep the pod off"},
 		{"system beside an equally sick node", []group{nodes(2, windows, crash), nodes(1, crash), nodes(20)}, "all 2 nodes with kubernetes.io/os=windows", "^Keep the pod off"},
 		{"one node of an architecture", []group{nodes(1, arm, crash), nodes(1)}, "only node with kubernetes.io/arch=arm64, works on 1 other node$", exclude + ".*kubectl logs"},
-		{"taint", []group{nodes(2, tainted("virtual=yes:NoSchedule"), full), nodes(2)}, "all 2 nodes with the taint virtual=yes:NoSchedule", exclude + ".*or request less\\."},
+		{"taint", []group{nodes(2, tainted("virtual=yes:NoSchedule"), full), nodes(2)}, "all 2 nodes with the taint virtual=yes:NoSchedule", exclude + ".*Otherwise request less.* to make room\\. See"},
 		{"no taint", []group{nodes(6, crash), nodes(6, tainted("gpu:NoSchedule"))}, "all 6 nodes with no taints", apart},
 		{"pool", []group{nodes(4, label("karpenter.sh/nodepool", "spot"), crash), nodes(12)}, "all 4 nodes with karpenter.sh/nodepool=spot", apart + ".*kubectl logs"},
 		{"zone", []group{nodes(3, zone, pull), nodes(6)}, "all 3 nodes with topology.kubernetes.io/zone=b", apart},
@@ -171,9 +171,9 @@ func TestComparison(t *testing.T) {
 			plantest.Request(corev1.ResourceMemory, "2000Mi")(o.DaemonSet)
 			o.DaemonSet.Annotations = map[string]string{appsv1.DeprecatedTemplateGeneration: "7"} // so that the pod stays updated
 			o.Pods[0].Labels["pod-template-generation"] = "7"
-		})}, "2Gi of memory, but its template requests 2000Mi", "^Free what"},
-		{"another resource is missing", []group{nodes(1, largeRequest, refusedFor("1 Insufficient cpu"))}, "^$", "^Free what"},
-		{"request of an older template", []group{nodes(1, largeRequest, oldRevision, full)}, "^$", "^Free what"},
+		})}, "2Gi of memory, but its template requests 2000Mi", "^Request less.* A higher priority helps too, but evicts"},
+		{"another resource is missing", []group{nodes(1, largeRequest, refusedFor("1 Insufficient cpu"))}, "^$", "^Request less.* A higher priority helps too, but evicts"},
+		{"request of an older template", []group{nodes(1, largeRequest, oldRevision, full)}, "^$", "^Request less.* A higher priority helps too, but evicts"},
 		{"rejected for a raised request", []group{nodes(1, largeRequest, rejected, func(o *daemonset.Objects) { o.Pods[0].Status.Reason = "OutOfmemory" })}, "2Gi", "^Admission"},
 		{"port holder", []group{nodes(1, besidePort(80, "Running"), besidePort(9100, "Running"), noPort)}, "9100/TCP is used by the pod metrics/exporter-n0000$", "^Give one of the two"},
 		{"own port before the next rejection", []group{nodes(1, besidePort(80, "Running"), pending, func(o *daemonset.Objects) {
@@ -182,10 +182,10 @@ func TestComparison(t *testing.T) {
 				o.Events[i].Source.Host = o.Nodes[0].Name
 			}
 		})}, "^$", "^Correct the pod template or the node"},
-		{"port of an ended pod", []group{nodes(1, besidePort(9100, "Failed"), noPort)}, "^$", "^Free the host port"},
-		{"port of another protocol", []group{nodes(1, besidePort(9100, "Running"), noPort, func(o *daemonset.Objects) { o.OtherPods[0].Spec.Containers[0].Ports[0].Protocol = "UDP" })}, "^$", "^Free the host port"},
-		{"port of an init container", []group{nodes(1, besidePort(80, "Running"), noPort, func(o *daemonset.Objects) { o.OtherPods[0].Spec.InitContainers = port(9100) })}, "^$", "^Free the host port"},
-		{"port on another node", []group{nodes(1, besidePort(80, "Running"), noPort), nodes(1, besidePort(9100, "Running"))}, "^$", "^Free the host port"},
+		{"port of an ended pod", []group{nodes(1, besidePort(9100, "Failed"), noPort)}, "^$", "^Use another host port"},
+		{"port of another protocol", []group{nodes(1, besidePort(9100, "Running"), noPort, func(o *daemonset.Objects) { o.OtherPods[0].Spec.Containers[0].Ports[0].Protocol = "UDP" })}, "^$", "^Use another host port"},
+		{"port of an init container", []group{nodes(1, besidePort(80, "Running"), noPort, func(o *daemonset.Objects) { o.OtherPods[0].Spec.InitContainers = port(9100) })}, "^$", "^Use another host port"},
+		{"port on another node", []group{nodes(1, besidePort(80, "Running"), noPort), nodes(1, besidePort(9100, "Running"))}, "^$", "^Use another host port"},
 		{"port of the old pod", []group{nodes(1, besideOldPod, noPort)}, "9100/TCP is used by the pod demo/old$", "maxSurge"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

@@ -121,7 +121,7 @@ func TestFromDaemonSetWithOnDelete(t *testing.T) {
 		want    status.Phase
 		message string
 	}{
-		{"only a user can replace the other pods", numbers{0, 2, 2, 3, 1, 3}, status.WaitingForDelete, "1 of 3 nodes updated, 3 available; a user must delete the outdated pods on 2 nodes"},
+		{"only a user can replace the other pods", numbers{0, 2, 2, 3, 1, 3}, status.WaitingForDelete, "1 of 3 nodes updated, 3 available; a user must delete the outdated pods on 2 nodes, one at a time, because the daemon is down until the new pod is ready"},
 		{"a deleted pod is being replaced", numbers{0, 2, 2, 3, 1, 2}, status.Progressing, "1 of 3 nodes updated, 2 available"},
 		{"the numbers are old", numbers{0, 2, 1, 3, 3, 3}, status.Progressing, "3 of 3 nodes updated, 3 available; the controller has not observed generation 2 yet"},
 		{"all pods were replaced", numbers{0, 2, 2, 3, 3, 3}, status.Complete, "3 of 3 nodes updated, 3 available"},

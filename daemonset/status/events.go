@@ -52,6 +52,11 @@ func (v event) source() string {
 	return fmt.Sprintf("event %s (%s, last at %s)", plain.Clip(v.Reason), plain.Count(v.count, "time"), plain.Time(v.last))
 }
 
+// reporter names the program that wrote the event.
+func (v event) reporter() string {
+	return plain.Clip(cmp.Or(v.Source.Component, v.ReportingController, "the source of the events "+v.Reason))
+}
+
 func (v event) text() string { return v.source() + ": " + oneLine(v.Message) }
 
 func oneLine(message string) string {

@@ -23,6 +23,7 @@ func (e *evaluation) addEvidence(p *Problem, pod *corev1.Pod) {
 	switch p.Cause {
 	case Unscheduled:
 		e.addScheduling(p, pod)
+		e.addClaim(p)
 	case ImagePull:
 		p.Reason, _ = inspect.WaitingContainer(pod, func(reason string) bool { return causeOf(reason) == ImagePull })
 		e.cite(p, pod, ever, "Failed pull image", "InspectFailed")
@@ -42,9 +43,10 @@ func (e *evaluation) addEvidence(p *Problem, pod *corev1.Pod) {
 	case NotStarted, NotReady:
 		e.addStart(p, pod)
 		e.addStaleReady(p, pod)
+		e.addClaim(p)
 	case StillTerminating, Failing:
 		e.addEnd(p, pod)
-	case NodeDown, NoRoom, NoReadyTime, NodeNotFound, CreateRefused, DeleteRefused, NotCreated,
+	case NodeDown, NoRoom, NoReadyTime, NodeNotFound, CreateRefused, DeleteRefused, NotCreated, ControllerIdle,
 		PatchRefused, Pulling, PullFailed, GateClosed, GateHeld, AnalysisFailed, Churn:
 	}
 }
@@ -140,7 +142,7 @@ func (e *evaluation) addStaleReady(p *Problem, pod *corev1.Pod) {
 	containers := inspect.Condition(pod, corev1.ContainersReady)
 	if p.Cause == NotReady && p.Text+p.Reason == "" && containers.Status == corev1.ConditionTrue && !e.isRecent(p.Since) {
 		p.note("StaleReady", "the containers are ready, but the condition Ready has stayed False, as after an outage of the node")
-		p.Next = "Delete the pod, or restart the kubelet of the node, so that it reports the state again."
+		p.Next = "Restart the kubelet of the node, so that it reports the state again. Deleting the pod helps too, but interrupts a working daemon."
 	}
 }
 

@@ -39,7 +39,7 @@ func (e *evaluation) summarize() {
 		r.MainCause = string(Churn)
 	case e.plan.Reason != "":
 		r.MainCause = string(e.plan.Reason)
-	case e.exclusions() != "":
+	case e.exclusions() != "", r.Phase == Complete && r.Counts.Desired == 0:
 		r.MainCause = string(daemonset.NoEligibleNodes)
 	case pulling >= 0 && r.Phase == Waiting: // the other nodes wait for this one
 		r.MainCause = string(Pulling) + " on node " + r.Problems[pulling].Node

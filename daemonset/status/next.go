@@ -14,7 +14,7 @@ import (
 const platformAdvice = "The image does not exist for the CPU or the system of the node. Build it for that platform, or exclude such nodes with a node selector."
 
 // commands contains the commands that show more about a problem. Advice ends with one, so that users can copy it.
-type commands struct{ log, previous, pod, node, events, managers string }
+type commands struct{ log, previous, pod, node, events, allEvents, managers string }
 
 func (e *evaluation) commands(p *Problem) commands {
 	namespace, container := " --namespace "+plain.ShellArg(e.ds.Namespace)+" ", " --all-containers"
@@ -24,12 +24,13 @@ func (e *evaluation) commands(p *Problem) commands {
 	pod, name, kind := namespace+plain.ShellArg(p.Pod), plain.ShellArg(e.ds.Name), cmp.Or(e.plan.Owner.Kind, string(daemonset.DaemonSetKind))
 	kubectl := func(arguments string) string { return plain.Words("kubectl", arguments, e.options.Plan.KubectlFlags) }
 	return commands{
-		log:      kubectl("logs" + pod + container),
-		previous: kubectl("logs --previous" + pod + container),
-		pod:      kubectl("describe pod" + pod),
-		node:     kubectl("describe node " + plain.ShellArg(p.Node)),
-		events:   kubectl("get events" + namespace + "--field-selector involvedObject.name=" + name),
-		managers: kubectl("get " + strings.ToLower(kind) + namespace + name + " --show-managed-fields -o yaml"),
+		log:       kubectl("logs" + pod + container),
+		previous:  kubectl("logs --previous" + pod + container),
+		pod:       kubectl("describe pod" + pod),
+		node:      kubectl("describe node " + plain.ShellArg(p.Node)),
+		events:    kubectl("get events" + namespace + "--field-selector involvedObject.name=" + name),
+		allEvents: kubectl("get events" + strings.TrimRight(namespace, " ")),
+		managers:  kubectl("get " + strings.ToLower(kind) + namespace + name + " --show-managed-fields -o yaml"),
 	}
 }
 
@@ -92,7 +93,7 @@ func (e *evaluation) specialAdvice(p *Problem, show commands) string { //nolint:
 	case strings.Contains(text, "persistentvolume"):
 		return reasonAdvice("FailedMount", show)
 	case strings.Contains(text, "free ports"):
-		return "Free the host port on the node, or use another one. With maxSurge, the outdated pod can hold it. See the node: " + show.node
+		return "Use another host port, or ask the owner of the pod that holds it. With maxSurge, the outdated pod can hold it. See the node: " + show.node
 	case strings.Contains(text, "affinity rules"), strings.Contains(text, "topology spread"):
 		return "Relax the pod affinity or the topology spread, because the pod cannot move to another node."
 	}
@@ -101,17 +102,17 @@ func (e *evaluation) specialAdvice(p *Problem, show commands) string { //nolint:
 
 func causeAdvice(cause Cause, show commands) string {
 	return map[Cause]string{
-		NodeDown:         "Repair the node, or delete it if it no longer exists. See its conditions: " + show.node,
+		NodeDown:         "Repair the node, unless it is in maintenance. Delete it only if its machine is gone, because an unreachable node can still run its pods. See its conditions: " + show.node,
 		StillTerminating: "Check the kubelet and the container runtime of the node. See the events: " + show.pod,
 		Failing:          "Correct the pod template or the node, so that the next pod does not fail. See the node: " + show.node,
-		Unscheduled:      "Free what the pod needs on the node, request less, or give the pod a higher priority. See the node: " + show.node,
+		Unscheduled:      "Request less if the pod needs less, or ask the owners of other pods to make room. A higher priority helps too, but evicts those pods. See the node: " + show.node,
 		ImagePull:        "Check the image name, the pull secrets, and whether the node can reach the registry.",
 		CrashLoop:        "Read why the container ended: " + show.previous,
 		BadConfig:        "Correct the pod template, or create the object that the error names.",
 		NotStarted:       "Read the events of the pod: " + show.pod,
 		NotReady:         "Check the readiness probe, and read the log: " + show.log,
-		NoRoom:           "Free what the pod needs on the node, or request less. See the node: " + show.node,
-		NoReadyTime:      "Delete the pod, and find the program that wrote its status.",
+		NoRoom:           "Request less if the pod needs less, or ask the owners of other pods to make room. See the node: " + show.node,
+		NoReadyTime:      "Find the program that wrote the status of the pod. Deleting the pod helps too, but interrupts a working daemon.",
 		NodeNotFound:     "Garbage collection deletes the pod. If it stays, check its finalizers.",
 		NotCreated:       "Check that the controller runs, and look for FailedCreate: " + show.events,
 		Pulling:          "The old pod stays. Check the registry and the network of the node. See the events: " + show.pod,
@@ -142,7 +143,7 @@ func reasonAdvice(reason string, show commands) string { //nolint:cyclop // one 
 	case "Finalizers":
 		return "Check the controller that must remove the finalizer."
 	case "AddedNodeSelector":
-		return "Add the same node selector to the pod template, or remove the selector at its source."
+		return "Add the same node selector to the pod template. Removing it at its source also lets other pods onto these nodes."
 	case "NoScheduler", "SchedulerError":
 		return "Check schedulerName in the pod template, and that this scheduler works."
 	case "DiskPressure", "PIDPressure":
@@ -155,13 +156,14 @@ func reasonAdvice(reason string, show commands) string { //nolint:cyclop // one 
 func refuser(message string) (reason, next string) {
 	for _, r := range [...]struct{ part, reason, next string }{
 		{" webhook ", "Webhook", "Check that the admission webhook runs, and follow its rules."},
-		{"AdmissionPolicy", "AdmissionPolicy", "Follow the admission policy, or exempt the DaemonSet from it."},
-		{"violates PodSecurity", "PodSecurity", "Change the pod template, or the label pod-security.kubernetes.io/enforce of the namespace."},
+		{"AdmissionPolicy", "AdmissionPolicy", "Follow the admission policy. An exemption needs the consent of its owner, because it weakens that check."},
+		{"violates PodSecurity", "PodSecurity", "Change the pod template, or give the DaemonSet a namespace of its own that allows it. " +
+			"Lowering the label pod-security.kubernetes.io/enforce weakens the check for every pod in the namespace."},
 		{"service account", "ServiceAccount", "Create the service account, or correct serviceAccountName in the pod template."},
 		{"PriorityClass with", "PriorityClass", "Create the PriorityClass, or correct priorityClassName in the pod template."},
 		{"RuntimeClass", "RuntimeClass", "Create the RuntimeClass, or make the pod template agree with it."},
 		{"quota to match these scopes", "ResourceQuota", "Create a ResourceQuota for these scopes in the namespace, or use another priority class."},
-		{" quota", "ResourceQuota", "Raise the quota of the namespace, or set requests and limits that it allows."},
+		{" quota", "ResourceQuota", "Set requests and limits that the quota of the namespace allows, or ask its owner to raise it."},
 		{"namespace node label selector", "AddedNodeSelector", "Make the node selector of the pod template agree with that of the namespace."},
 		{"must be less than or equal to ", "LimitRange", "Set a limit in the pod template. A LimitRange or a webhook adds one that is below the request."},
 		{" ratio per ", "LimitRange", "Bring the limit as close to the request as the LimitRange of the namespace demands."},

@@ -60,6 +60,16 @@ func steadyNodes(o *daemonset.Objects) {
 	}
 }
 
+// removedPods adds the same event for earlier pods whose names have this prefix.
+func removedPods(n int, prefix, reporter, text string) step {
+	return func(o *daemonset.Objects) {
+		for i := range n {
+			warning(corev1.ObjectReference{Kind: "Pod", Name: fmt.Sprintf("%s-%05d", prefix, i)}, text, minute, minute)(o)
+			o.Events[len(o.Events)-1].ReportingController = reporter
+		}
+	}
+}
+
 func containersReady(o *daemonset.Objects) {
 	o.Pods[0].Status.Conditions[0].Reason = ""
 	o.Pods[0].Status.Conditions = append(o.Pods[0].Status.Conditions, corev1.PodCondition{Type: corev1.ContainersReady, Status: "True"})
@@ -75,6 +85,10 @@ func TestPast(t *testing.T) {
 		}
 	}
 	oldLiveness, oldStartup := podEvent("Unhealthy: Liveness probe failed", 40*minute), podEvent("Unhealthy: Startup probe failed", 40*minute)
+	churns := func(more ...step) []step {
+		return append([]step{ready, young, created, times(40, 2*time.Hour)}, more...)
+	}
+	evicted := removedPods(5, "agent", "vpa-updater", "EvictedByVPA: Pod was evicted")
 	const churn, loop, byProbe = "Complete Churn", "Stalled CrashLoop", "Stalled CrashLoop (Unhealthy)"
 	var golden strings.Builder
 	for _, tt := range []struct {
@@ -87,6 +101,14 @@ func TestPast(t *testing.T) {
 		{"a new revision in each run", []step{ready, young, rolledBack, changed(200, year), func(o *daemonset.Objects) { o.Revisions[0].Revision = 11 }}, churn, "Two programs"},
 		{"pods that something deletes", []step{ready, young, created, times(40, 2*time.Hour)}, churn, "Find what deletes"},
 		{"one pod that the controller deletes", []step{ready, young, steadyNodes, created, times(40, 2*time.Hour), ownerEvent("SuccessfulDelete", 0, minute), times(40, 2*time.Hour)}, churn, "Find what deletes"},
+		{"an autoscaler evicts", churns(evicted, removedPods(9, "agent", "kubelet", "Killing: Stopping container")), churn, "why vpa-updater evicts"},
+		{"a descheduler evicts", churns(removedPods(4, "agent", "sigs.k8s.io.descheduler", "PodLifeTime: pod moved")), churn, "why sigs.k8s.io.descheduler evicts"},
+		{"the scheduler preempts", churns(evicted, removedPods(9, "agent", "default-scheduler", "Preempted: by a pod")), churn, "why default-scheduler evicts"},
+		{"a single eviction", churns(removedPods(1, "agent", "vpa-updater", "EvictedByVPA")), churn, "Find what deletes"},
+		{"evictions of a Deployment", churns(removedPods(9, "agent-api-5d", "vpa-updater", "EvictedByVPA")), churn, "Find what deletes"},
+		{"no preemption", churns(removedPods(9, "agent", "default-scheduler", "FailedScheduling: preemption is not helpful")), churn, "Find what deletes"},
+		{"revoked evictions", churns(removedPods(9, "agent", "taint-eviction-controller", "TaintManagerEviction: Cancelling deletion")), churn, "Find what deletes"},
+		{"the controller deletes far more", churns(evicted, ownerEvent("SuccessfulDelete", 0, minute), times(35, 2*time.Hour)), churn, "Find what deletes"},
 		{"one new pod after nodes have left", []step{ready, young, steadyNodes, created, times(40, 2*time.Hour)}, "Complete", ""},
 		{"a few releases", []step{ready, young, changed(6, 20*minute)}, "Complete", ""},
 		{"many releases in a year", []step{ready, young, changed(200, year)}, "Complete", ""},
@@ -102,6 +124,10 @@ func TestPast(t *testing.T) {
 		{"no sign of a restart", []step{rebooted, ready, endedWith("Error", 1), sandboxReady(time.Hour)}, loop, "Read why"},
 		{"crash on a recovered node", []step{rebooted, ready, endedWith("Error", 1), nodeHas(corev1.NodeReady, "True", 4*minute, "")}, loop, "Read why"},
 		{"sandbox is replaced in a loop", []step{run(minute, 0), podEvent("BackOff", minute), podEvent("SandboxChanged", minute), times(9, time.Hour)}, "Stalled CrashLoop (SandboxChanged)", "cgroup"},
+		{"a new sandbox for each end", []step{run(minute, 2), podEvent("BackOff", minute), podEvent("SandboxChanged", minute), times(14, 9*minute)}, "Stalled CrashLoop (SandboxChanged)", "cgroup"},
+		{"throttled sandbox events", []step{run(minute, 1), podEvent("BackOff", minute), podEvent("SandboxChanged", 8*minute), times(5, 50*minute)}, "Stalled CrashLoop (SandboxChanged)", "cgroup"},
+		{"sandboxes of an earlier reboot", []step{run(minute, 1), podEvent("BackOff", minute), podEvent("SandboxChanged", 30*minute), times(9, 32*minute)}, loop, "Read why"},
+		{"sandboxes of a recent reboot", []step{run(minute, 1), podEvent("BackOff", minute), podEvent("SandboxChanged", minute), times(3, 2*minute)}, loop, "Read why"},
 
 		{"throttled probe events", []step{run(30*time.Second, 0), oldLiveness, times(19, 45*minute)}, byProbe, "Check the probe"},
 		{"throttled events and exit code 1", []step{run(30*time.Second, 1), oldLiveness, times(19, 45*minute)}, byProbe, "Check the probe"},
@@ -115,7 +141,7 @@ func TestPast(t *testing.T) {
 		{"probe of another container", []step{run(minute, 1), oldLiveness, times(19, 45*minute), func(o *daemonset.Objects) { o.Events[0].InvolvedObject.FieldPath = "spec.containers{proxy}" }}, loop, "Read why"},
 		{"newer event of another container", []step{run(minute, 1), podEvent("Unhealthy: Liveness probe failed", 0), oldLiveness, times(19, 45*minute), func(o *daemonset.Objects) { o.Events[0].InvolvedObject.FieldPath = "spec.containers{proxy}" }}, byProbe, "Check the probe"},
 
-		{"stale condition", []step{containersReady}, "Stalled NotReady (StaleReady)", "Delete the pod"},
+		{"stale condition", []step{containersReady}, "Stalled NotReady (StaleReady)", "Restart the kubelet"},
 		{"condition on a node that is down", []step{containersReady, nodeHas(corev1.NodeReady, "Unknown", time.Hour, "")}, "Stalled NodeDown", "Repair the node"},
 		{"Docker cannot start the container", []step{run(0, 128), endedWith("ContainerCannotRun", 128)}, "Stalled CrashLoop (ContainerCannotRun)", "mounts"},
 		{"no quota for the priority", []step{noPod, ownerEvent("FailedCreate: insufficient quota to match these scopes", time.Hour, 0)}, "Stalled CreateRefused (ResourceQuota)", "Create a ResourceQuota"},

@@ -16,7 +16,7 @@ const (
 	Progressing      Phase = "Progressing"      // the plan changes pods, or the controller must first observe the spec
 	Waiting          Phase = "Waiting"          // the next change needs an event, time, or a decision that the rollout policy leaves to the user
 	Stalled          Phase = "Stalled"          // no change is possible without help, or the template is rejected; see the package documentation
-	WaitingForDelete Phase = "WaitingForDelete" // with OnDelete, a user must delete the remaining outdated pods
+	WaitingForDelete Phase = "WaitingForDelete" // with OnDelete, a user or an operator must delete the remaining outdated pods
 	Terminating      Phase = "Terminating"      // the DaemonSet is being deleted
 )
 
@@ -88,6 +88,7 @@ const (
 	CreateRefused    Cause = "CreateRefused"    // an event shows that the API server refuses new pods
 	DeleteRefused    Cause = "DeleteRefused"    // an event shows that the API server refuses to delete pods
 	NotCreated       Cause = "NotCreated"       // the pod is missing for longer than the deadline, and no event says why
+	ControllerIdle   Cause = "ControllerIdle"   // the stored status shows that the controller has not acted for longer than the deadline
 	PatchRefused     Cause = "PatchRefused"     // an event shows that the API server refuses to patch pods
 	Pulling          Cause = "Pulling"          // the pull pod has no result yet
 	PullFailed       Cause = "PullFailed"       // the pull pod has an error, or the kubelet has rejected it

@@ -3,6 +3,7 @@ package status
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -12,6 +13,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/capacity"
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
+	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/placement/fit"
 )
@@ -49,6 +51,25 @@ func (e *evaluation) addShortage(p *Problem, pod *corev1.Pod, report *daemonset.
 			p.Next = "Admission has raised the requests, so it may not help to lower those of the template. Check vertical autoscalers, " +
 				"webhooks, LimitRanges and the RuntimeClass, or free what the pod needs on the node. See the pod: " + e.commands(p).pod
 		}
+	}
+}
+
+// volumeTaken matches the errors of the scheduler, the attach controller and CSI drivers for a volume that belongs to another node.
+var volumeTaken = regexp.MustCompile(`(?i)multi-attach|already (exclusively )?(attached|used|in use|being used)|in_?use\b|` +
+	`volume('s)? node affinity|readwriteoncepod`)
+
+// addClaim finds a claim that all pods share, although its volume serves only one node. The event about that is not repeated,
+// and expires. It is therefore enough that a single pod works, while this one waits without another error.
+func (e *evaluation) addClaim(p *Problem) {
+	volumes := inspect.Template(e.ds, &e.plan).Spec.Volumes
+	i := slices.IndexFunc(volumes, func(v corev1.Volume) bool { return v.PersistentVolumeClaim != nil })
+	if i < 0 || e.writes.working > 1 || p.Cause == NotReady {
+		return
+	}
+	silent := p.Evidence == "" || p.Reason == "FailedMount" && !strings.Contains(p.Evidence, "MountVolume.")
+	if volumeTaken.MatchString(p.Text+p.Evidence) || e.writes.working == 1 && silent && strings.Contains(p.Text, "ContainerCreating") {
+		p.Next = "All pods share the claim " + plain.Clip(volumes[i].PersistentVolumeClaim.ClaimName) + ". If it is ReadWriteOnce, only one node can use it. " +
+			"Then give each pod its own volume (hostPath, emptyDir or ephemeral), or use a claim with ReadWriteMany. The data does not move with that."
 	}
 }
 

@@ -31,9 +31,13 @@ func (e *evaluation) endedWithNode(c crash, pod *corev1.Pod) bool {
 		c.wasStopped() && node != nil && lastRecovery(node).After(ended)
 }
 
-// addSandbox adds a sandbox that is replaced again and again, which stops the container each time.
+// addSandbox adds a sandbox that is replaced again and again, which stops the container each time. Programs answer that with any
+// exit code. Without the code of a signal, the changes must therefore keep pace with the restarts, which those of a reboot do not.
 func (e *evaluation) addSandbox(p *Problem, pod *corev1.Pod, c crash) {
-	if v, ok := e.podEvent(pod, p.Since, "SandboxChanged"); ok && v.count >= minSeries && c.wasStopped() && p.Reason == "" {
+	v, _ := e.podEvent(pod, p.Since, "SandboxChanged")
+	eachEnd := 2*v.count >= int(c.RestartCount) && !v.last.Before(c.end.StartedAt.Time)
+	lasts := v.last.Sub(v.first) > stableRun && c.end.FinishedAt.Sub(v.last) < stableRun // clients drop frequent events
+	if v.count >= minSeries && (c.wasStopped() || eachEnd || lasts) && p.Reason == "" {
 		p.note(v.Reason, v.text())
 		p.Next = "The node stops the pod again and again. Check that its container runtime and its kubelet use the same cgroup driver."
 	}

@@ -3,27 +3,48 @@ package status
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
+	"time"
 
+	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 )
 
 // Describe returns a report as text for people and golden files. Programs should read the fields. The text lists the
 // given number of problems, and as many left-out nodes for each reason. A negative number lists all.
 func Describe(r Report, problems int) string {
-	return describe(r, r.Message, problems, Problem.brief)
+	title := fmt.Sprintf("%s (%s): %s", r.Phase, r.Activity, r.Message)
+	return describe(r, title, slices.Collect(slices.Chunk(r.Problems, 1)), problems, func(p []Problem) []string {
+		return []string{p[0].details(time.Time{})}
+	})
 }
 
-// DescribeCauses is like [Describe], but begins with the headline, and adds the evidence and the next step to each problem.
+// DescribeCauses is like [Describe], but begins with the headline, and lists equal problems once, with their duration, the
+// evidence and the next step. A complete DaemonSet that has a main cause begins with that cause.
 func DescribeCauses(r Report, problems int) string {
-	return describe(r, cmp.Or(r.Headline, r.Message), problems, Problem.Lines)
+	title, names := fmt.Sprintf("%s (%s): ", r.Phase, r.Activity), 5
+	if r.Phase == Complete && r.MainCause != "" {
+		title = fmt.Sprintf("%s (phase %s): ", r.MainCause, r.Phase)
+	}
+	if problems < 0 {
+		names = -1
+	}
+	return describe(r, title+cmp.Or(r.Headline, r.Message), Grouped(r.Problems), problems, func(equal []Problem) []string {
+		lines := equal[0].lines(r.At)
+		if len(equal) > 1 {
+			lines = slices.Insert(lines, 1, "  the same on "+plain.Nodes(nodesOf(equal), names))
+		}
+		return lines
+	})
 }
-
-func (p Problem) brief() []string { return []string{p.details()} }
 
 // Lines returns the problem as text for people. The evidence and the next step follow the first line, and are indented.
-func (p Problem) Lines() []string {
-	lines := []string{plain.Printable(p.details())}
+func (p Problem) Lines() []string { return p.lines(time.Time{}) }
+
+// lines is Lines with the duration of the problem, unless now is zero.
+func (p Problem) lines(now time.Time) []string {
+	lines := []string{plain.Printable(p.details(now))}
 	for text := range strings.Lines(p.Evidence) {
 		lines = append(lines, "  evidence: "+plain.Printable(strings.TrimSpace(text)))
 	}
@@ -33,24 +54,24 @@ func (p Problem) Lines() []string {
 	return lines
 }
 
-func describe(r Report, message string, problems int, linesOf func(Problem) []string) string {
+func describe(r Report, title string, groups [][]Problem, limit int, linesOf func([]Problem) []string) string {
 	var lines plain.Lines
-	lines.Add(0, fmt.Sprintf("%s (%s): %s", r.Phase, r.Activity, message))
+	lines.Add(0, title)
 	lines.Add(1, r.Counts.text())
 	for _, w := range r.Waits {
 		lines.Add(1, "waiting: "+w.text())
 	}
 	if r.Rollout != nil {
 		for _, g := range r.Rollout.LeftOutBy {
-			lines.Add(1, "left out: "+string(g.Reason)+": "+plain.Nodes(g.Nodes, problems))
+			lines.Add(1, "left out: "+string(g.Reason)+": "+plain.Nodes(g.Nodes, limit))
 		}
 	}
-	for i, p := range r.Problems {
-		if i == problems {
-			lines.Add(1, "and "+plain.Count(len(r.Problems)-i, "more problem"))
+	for i, equal := range groups {
+		if i == limit {
+			lines.Add(1, "and "+plain.Count(len(slices.Concat(groups[i:]...)), "more problem"))
 			break
 		}
-		for _, line := range linesOf(p) {
+		for _, line := range linesOf(equal) {
 			lines.Add(1, line)
 		}
 	}
@@ -95,11 +116,14 @@ func (w Wait) text() string {
 	return string(w.Reason) + ": " + plain.Count(w.Nodes, "node") + plain.Until(w.Until)
 }
 
-// text returns the pod, the node and the cause.
-func (p Problem) text() string {
+// text returns the pod, the node and the cause, with its duration unless now is zero.
+func (p Problem) text(now time.Time) string {
 	text := p.subject() + ", " + string(p.Cause)
 	if !p.Since.IsZero() {
 		text += " since " + plain.Time(p.Since)
+	}
+	if lasted := plain.For(p.Since, now); lasted != "" {
+		text += " (" + lasted + ")"
 	}
 	return text
 }
@@ -115,8 +139,8 @@ func (p Problem) subject() string {
 }
 
 // details returns all fields.
-func (p Problem) details() string {
-	text := p.text()
+func (p Problem) details(now time.Time) string {
+	text := p.text(now)
 	switch {
 	case p.Overdue:
 		text = "overdue: " + text
@@ -153,7 +177,7 @@ func (e *evaluation) message(causes []string) string {
 	case Terminating:
 		parts = append(parts, "the DaemonSet is being deleted")
 	case WaitingForDelete:
-		add(c.WaitingForDelete, "a user must delete the outdated pods on %s")
+		parts = append(parts, e.whoDeletes())
 	case Complete:
 		add(c.Exempt, "the rollout policy leaves out %s")
 		add(c.Misscheduled, "misscheduled pods on %s")
@@ -166,8 +190,20 @@ func (e *evaluation) message(causes []string) string {
 	parts = append(parts, e.warnings()...)
 	if r.ObservedGeneration < r.Generation {
 		parts = append(parts, fmt.Sprintf("the controller has not observed generation %d yet", r.Generation))
+		if e.writes.idle.Cause != "" {
+			parts = append(parts, "check that kube-controller-manager runs")
+		}
 	}
 	return strings.Join(parts, "; ")
+}
+
+// whoDeletes is the advice for OnDelete.
+func (e *evaluation) whoDeletes() string {
+	pods := "the outdated pods on " + plain.Count(e.report.Counts.WaitingForDelete, "node")
+	if owner := inspect.Operator(e.ds); owner != "" {
+		return inspect.OperatorDeletes(owner, pods)
+	}
+	return "a user must delete " + pods + ", one at a time, because the daemon is down until the new pod is ready"
 }
 
 // causes returns what the plan changes and what nodes wait for. For a stalled DaemonSet, it returns the oldest overdue
@@ -175,7 +211,7 @@ func (e *evaluation) message(causes []string) string {
 func (e *evaluation) causes() []string {
 	r := &e.report
 	if r.Phase == Stalled && e.plan.Reason == "" && len(r.Problems) > 0 && r.Problems[0].Overdue {
-		text := r.Problems[0].text()
+		text := r.Problems[0].text(time.Time{})
 		if more := len(r.Problems) - 1; more > 0 {
 			text += ", and " + plain.Count(more, "more problem")
 		}

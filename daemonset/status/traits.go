@@ -29,7 +29,7 @@ type trait struct {
 var (
 	poolLabel = regexp.MustCompile(`(?i)(pool|group|(instance|compute)-type)(-name)?$|^topology.kubernetes.io/zone$`)
 	// stateTaint matches the taints that come and go. They are often a result of the fault, and not its cause.
-	stateTaint = regexp.MustCompile(`(?i)^node\.kubernetes\.io/|autoscaler$|read(y|iness)|startup|uninitialized|unregistered|` +
+	stateTaint = regexp.MustCompile(`(?i)^node\.kubernetes\.io/|autoscaler$|(\b|not|un)read(y|iness)|startup|uninitialized|unregistered|` +
 		`disrupt|shutdown|reboot|terminat|drain|evict|maintenance|upgrad`)
 )
 

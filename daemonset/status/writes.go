@@ -1,6 +1,7 @@
 package status
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -21,7 +22,9 @@ type writes struct {
 	templateSince  time.Time       // earlier failures belong to another template
 	lastProgress   time.Time       // when the last pod was created or, in an update, became available
 	lastPod        time.Time       // when the last pod was created or patched
+	working        int             // ready updated pods
 	recentPods     []*corev1.Pod   // see isChurnRecent
+	idle           Problem         // see idleController
 	create, remove Problem         // refusals without their node; the cause is empty if there is none
 }
 
@@ -44,14 +47,18 @@ func (e *evaluation) readWrites() {
 				continue
 			}
 			created = kube.Later(created, pod.CreationTimestamp.Time)
-			if e.rollingOut && r.Health != rollout.NotReady {
+			if r.Health == rollout.NotReady {
+				continue
+			}
+			if w.working++; e.rollingOut {
 				w.lastProgress = kube.Later(w.lastProgress, inspect.Condition(pod, corev1.PodReady).LastTransitionTime.Add(minReady))
 			}
 		}
 	}
 	w.lastPod, w.lastProgress = created, kube.Later(w.lastProgress, created)
-	w.create = e.refusal(CreateRefused, "FailedCreate", "SuccessfulCreate", created)
-	w.remove = e.refusal(DeleteRefused, "FailedDelete", "SuccessfulDelete", created)
+	w.idle = e.idleController()
+	w.create = cmp.Or(e.refusal(CreateRefused, "FailedCreate", "SuccessfulCreate", created), w.idle)
+	w.remove = cmp.Or(e.refusal(DeleteRefused, "FailedDelete", "SuccessfulDelete", created), w.idle)
 }
 
 // rollbackTime estimates when a revision of the given age became current again, or returns zero. A rollback stores no time.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
@@ -25,7 +26,7 @@ func Table(reports []status.Report, o Options) string {
 		rows = append(rows, []cell{
 			{text: r.DaemonSetRef.Namespace},
 			{text: r.DaemonSetRef.Name},
-			phase(r.Phase),
+			phase(r),
 			share(r.Counts.Updated),
 			share(r.Counts.Available),
 			{text: cause(r)},
@@ -36,31 +37,37 @@ func Table(reports []status.Report, o Options) string {
 	return p.String()
 }
 
-func phase(p status.Phase) cell {
+// phase returns the main cause instead of Complete, if there is one, because people read only the first word.
+func phase(r status.Report) cell {
+	if r.Phase == status.Complete && r.MainCause != "" {
+		return cell{r.MainCause, yellow}
+	}
 	colors := map[status.Phase]color{status.Complete: green, status.Progressing: cyan, status.Stalled: red}
-	return cell{string(p), cmp.Or(colors[p], yellow)}
+	return cell{string(r.Phase), cmp.Or(colors[r.Phase], yellow)}
 }
 
 // Progress returns the name and phase of a DaemonSet, a bar, the stages, the left-out and failing nodes, and the next step.
-// It omits the time of the report, so a watch can skip a result that equals the last one.
+// It omits the time of the report, and gives durations in minutes, so a watch can skip a result that equals the last one.
 func Progress(r status.Report, o Options) string {
 	p := &page{Options: o}
-	p.line(cell{r.DaemonSetRef.Namespace + "/" + r.DaemonSetRef.Name, bold}, cell{text: gap}, phase(r.Phase),
+	p.line(cell{r.DaemonSetRef.Namespace + "/" + r.DaemonSetRef.Name, bold}, cell{text: gap}, phase(r),
 		cell{text: " (" + string(r.Activity) + ")"})
 	p.bar(r.Counts)
 	if r.Rollout != nil {
 		p.paragraph(rolloutLabel(r.Rollout), stages(r.Rollout))
 	}
 	p.paragraph(cell{"cause", yellow}, r.MainCause)
-	if r.Counts.Desired == 0 || r.Phase != status.Complete && len(r.Waits) == 0 || r.ObservedGeneration < r.Generation {
+	if r.Counts.Desired == 0 || r.Phase == status.WaitingForDelete || r.Phase != status.Complete && len(r.Waits) == 0 || r.ObservedGeneration < r.Generation {
 		p.paragraph(cell{text: "state"}, r.Message) // no other line explains these cases
 	}
 	for _, w := range r.Waits {
 		p.paragraph(cell{"wait", yellow}, string(w.Reason)+" on "+plain.Count(w.Nodes, "node")+plain.Until(w.Until))
 	}
 	p.groups(leftOut(r))
-	p.problems(r.Problems)
-	p.paragraph(cell{"next", bold}, nextStep(r))
+	p.problems(r.Problems, r.At)
+	if r.Rollout != nil {
+		p.paragraph(cell{"next", bold}, r.Rollout.Message)
+	}
 	return p.String()
 }
 
@@ -105,10 +112,10 @@ func stages(r *daemonset.Rollout) string {
 	return text
 }
 
-// problems writes the nodes of each cause, and the diagnosis of the first one. Pods that start or stop normally are left out.
-func (p *page) problems(all []status.Problem) {
+// problems writes the nodes of each fault, and the diagnosis of the first one. Pods that start or stop normally are left out.
+func (p *page) problems(all []status.Problem, now time.Time) {
 	faults := slices.DeleteFunc(slices.Clone(all), func(f status.Problem) bool { return f.Next == "" && !f.Overdue })
-	for _, same := range inspect.GroupBy(faults, (*status.Problem).Label) {
+	for _, same := range status.Grouped(faults) {
 		var gs groups
 		seen := map[string]bool{}
 		for _, f := range same {
@@ -121,18 +128,9 @@ func (p *page) problems(all []status.Problem) {
 		}
 		p.groups(gs)
 		first := same[0]
-		for _, text := range slices.Concat([]string{first.Text}, strings.Split(first.Evidence, "\n"), []string{first.Next}) {
+		text := plain.Join(": ", plain.For(first.Since, now), first.Text)
+		for _, text := range slices.Concat([]string{text}, strings.Split(first.Evidence, "\n"), []string{first.Next}) {
 			p.paragraph(cell{}, text)
 		}
 	}
-}
-
-func nextStep(r status.Report) string {
-	switch {
-	case r.Rollout != nil:
-		return r.Rollout.Message
-	case r.Phase == status.WaitingForDelete:
-		return "Delete the outdated pods to update them, because the strategy is OnDelete."
-	}
-	return ""
 }

@@ -114,7 +114,7 @@ next      To go back, run:
 	assert.Contains(t, summary.Progress(stalled(long, 1), summary.Options{}), " kubectl rollout undo "+long+"\n")
 	assert.Contains(t, summary.Progress(status.Report{Message: "no node is eligible"}, summary.Options{}), "no node is eligible")
 	assert.Contains(t, summary.Progress(status.Report{Counts: status.Counts{Desired: 5000, Complete: 4999}}, summary.Options{}), "#-]")
-	assert.Contains(t, summary.Progress(status.Report{Phase: status.WaitingForDelete}, summary.Options{}), "Delete the outdated pods")
+	assert.Contains(t, summary.Progress(status.Report{Phase: status.WaitingForDelete, Counts: status.Counts{Desired: 1}, Waits: []status.Wait{{Nodes: 1}}, Message: "a user must delete"}, summary.Options{}), "a user must delete")
 }
 
 func TestTable(t *testing.T) {

@@ -23,7 +23,7 @@ const Grace = time.Minute
 const Retry = time.Minute
 
 // Remedy is the advice for an update that waits for a pull.
-const Remedy = "To update without a pull, remove prePull and inPlace from the rollout policy."
+const Remedy = "As a last resort, remove prePull and inPlace from the rollout policy; a node that cannot pull then loses its working pod."
 
 // Error is why a container of a pull pod waits. The zero value means that none has an error.
 type Error struct {

@@ -40,7 +40,7 @@ func (s *Situation) nodesMessage() string {
 	}
 	slices.Sort(others)
 	text.WriteString("These nodes are down, or their pod is missing, fails or has crashed recently: " + someNames(others, mostNeedHelp) +
-		". If the template is not the cause, repair them. ")
+		". If the template is not the cause, repair those that are not being removed. ")
 	if !s.KeepsStable { // a deleted pod can return with the stable template
 		text.WriteString("Delete a pod to retry only if its node is ready. ")
 	}
@@ -57,7 +57,7 @@ func (s *Situation) helpFormat(reason rollout.Reason) string {
 		}
 		return text + "Repair them. "
 	case rollout.NodeLost:
-		return "These nodes went down after the update had reached them: %s. Repair them. "
+		return "These nodes went down after the update had reached them: %s. Repair those that are not being removed. "
 	case rollout.CauseUnclear:
 		return "These nodes went down in an outage, or their pods fail together with old pods: %s. The update waits for them. "
 	case rollout.PullFailed:

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"time"
 	"unicode"
+
+	"k8s.io/apimachinery/pkg/util/duration"
 )
 
 // Lines collects indented lines.
@@ -114,6 +116,20 @@ func Time(t time.Time) string {
 		return "an unknown time"
 	}
 	return t.UTC().Format(time.RFC3339)
+}
+
+// For says how long something has lasted, as in "for 47m". It changes once a minute at most, and is empty if a time is unknown.
+func For(since, now time.Time) string {
+	switch minutes := now.Sub(since).Truncate(time.Minute); {
+	case since.IsZero() || now.Before(since):
+		return ""
+	case minutes == 0:
+		return "for less than 1m"
+	case minutes == time.Minute:
+		return "for 1m"
+	default:
+		return "for " + duration.HumanDuration(minutes)
+	}
 }
 
 // Until returns " until TIME", which continues the text about a wait. It is empty for the zero time.

@@ -30,8 +30,10 @@ type planView struct{}
 
 func (planView) text(p planned) string {
 	text := daemonset.Describe(p.plan)
-	if p.plan.Rollout != nil && p.plan.Rollout.Steered {
-		text += "steered  " + p.plan.Rollout.String() + "\n"
+	if r := p.plan.Rollout; r != nil && r.Steered {
+		text += "steered  " + r.String() + "\n"
+	} else if r != nil {
+		text += "rollout  " + r.String() + "\n"
 	}
 	return text
 }
