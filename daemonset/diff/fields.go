@@ -138,13 +138,10 @@ func members(value any) (values map[string]any, format string) {
 		return value, ".%s"
 	case []any:
 		byName := map[string]any{}
-		for _, element := range value {
-			fields, _ := element.(map[string]any)
-			if name, ok := fields["name"].(string); ok {
-				byName[name] = element
-			}
+		for i, name := range order(value) {
+			byName[name] = value[i]
 		}
-		if len(byName) == len(value) {
+		if len(byName) == len(value) && byName[""] == nil {
 			return byName, "[%s]"
 		}
 	}

@@ -1,7 +1,6 @@
 package simulate
 
 import (
-	"cmp"
 	"time"
 
 	"github.com/daemonplan/daemonplan/daemonset"
@@ -41,11 +40,4 @@ type Progress struct {
 	Syncs    int
 	Desired  int // nodes that should run a pod
 	Complete int // of these, nodes with one available updated pod and no other
-}
-
-// withDefaults returns the options with the default limits if they have none.
-func (o Options) withDefaults() Options {
-	o.Limit = cmp.Or(max(o.Limit, 0), DefaultLimit)
-	o.Work = cmp.Or(max(o.Work, 0), DefaultWork)
-	return o
 }

@@ -66,7 +66,9 @@ func start(s daemonset.Snapshot, o Options) (*simulation, error) {
 	if err != nil {
 		return nil, err
 	}
-	sim := newSimulation(s, o.withDefaults(), plan)
+	o.Limit = cmp.Or(max(o.Limit, 0), DefaultLimit)
+	o.Work = cmp.Or(max(o.Work, 0), DefaultWork)
+	sim := newSimulation(s, o, plan)
 	sim.scheduleNodeChanges()
 	sim.scheduleUnready()
 	sim.assumeContainers()

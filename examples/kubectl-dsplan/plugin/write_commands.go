@@ -36,10 +36,15 @@ func (a *app) writeCommands() []*cobra.Command {
 // revisionCommand returns a command that can name its revision.
 func (a *app) revisionCommand(verb, short string, decide func(daemonset.Snapshot, string) (control.Change, error)) *cobra.Command {
 	w := &writer{app: a, nodesOptional: true}
-	cmd := w.command(verb+" NAME [HASH]", short, func(ctx context.Context, args []string) error {
+	return w.expecting(verb+" NAME [HASH]", short, "the revision is empty; want HASH", decide)
+}
+
+// expecting returns a command whose optional second argument names a revision or an attempt.
+func (w *writer) expecting(use, short, ifEmpty string, decide func(daemonset.Snapshot, string) (control.Change, error)) *cobra.Command {
+	cmd := w.command(use, short, func(ctx context.Context, args []string) error {
 		expected := strings.Join(args[1:], "")
-		if len(args) > 1 && expected == "" { // an unset variable in a script must not select any revision
-			return usagef("the revision is empty; want HASH")
+		if len(args) > 1 && expected == "" { // an unset variable in a script must not select any of them
+			return usagef("%s", ifEmpty)
 		}
 		return w.change(ctx, args[0], func(s daemonset.Snapshot) (control.Change, error) { return decide(s, expected) })
 	})
@@ -49,16 +54,9 @@ func (a *app) revisionCommand(verb, short string, decide func(daemonset.Snapshot
 
 func (a *app) approveCommand() *cobra.Command {
 	w := &writer{app: a}
-	cmd := w.command("approve NAME [HASH[/NUMBER]]", "Approve the attempt that awaits approval", func(ctx context.Context, args []string) error {
-		expected := strings.Join(args[1:], "")
-		if len(args) > 1 && expected == "" { // an unset variable in a script must not approve any attempt
-			return usagef("the attempt is empty; want HASH/NUMBER")
-		}
-		return w.change(ctx, args[0], func(s daemonset.Snapshot) (control.Change, error) { return control.Approve(s, expected) })
-	})
+	cmd := w.expecting("approve NAME [HASH[/NUMBER]]", "Approve the attempt that awaits approval", "the attempt is empty; want HASH/NUMBER", control.Approve)
 	cmd.Long = cmd.Short + ".\n\nWith HASH/NUMBER, approve only that attempt, even before its first stage is complete. --dry-run shows the current attempt." +
 		"\nWith the HASH that status prints, approve only that revision, and not in advance."
-	cmd.Args = arguments(1, 2)
 	return cmd
 }
 

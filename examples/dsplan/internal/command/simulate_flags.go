@@ -66,21 +66,19 @@ func (f *flags) positiveVar(target *time.Duration, name, usage string) {
 	})
 }
 
+// rangeVar defines a flag for a range such as "10s-30s", or a single duration such as "20s".
 func (f *flags) rangeVar(target *simulate.DurationRange, name, usage string) {
-	f.funcVar(name, "MIN-MAX", usage, func(text string) error { return parseRange(text, target) })
-}
-
-// parseRange parses a range such as "10s-30s", or a single duration such as "20s".
-func parseRange(text string, target *simulate.DurationRange) error {
-	first, last, isRange := strings.Cut(text, "-")
-	if !isRange {
-		last = first
-	}
-	least, errMin := time.ParseDuration(first)
-	most, errMax := time.ParseDuration(last)
-	if errMin != nil || errMax != nil || least < 0 || most < least {
-		return errors.New("want a time such as 20s, or two such as 10s-30s")
-	}
-	*target = simulate.DurationRange{Min: least, Max: most}
-	return nil
+	f.funcVar(name, "MIN-MAX", usage, func(text string) error {
+		first, last, isRange := strings.Cut(text, "-")
+		if !isRange {
+			last = first
+		}
+		least, errMin := time.ParseDuration(first)
+		most, errMax := time.ParseDuration(last)
+		if errMin != nil || errMax != nil || least < 0 || most < least {
+			return errors.New("want a time such as 20s, or two such as 10s-30s")
+		}
+		*target = simulate.DurationRange{Min: least, Max: most}
+		return nil
+	})
 }
