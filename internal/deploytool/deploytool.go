@@ -45,6 +45,16 @@ func Of(object *metav1.ObjectMeta, path ...string) string {
 	return strings.Join(slices.Compact(names), " and ")
 }
 
+// Removes reports whether the deploy tool removes an annotation if its next manifest lacks it. Server-side apply leaves one that
+// another manager shares. A manager without the selector applies only single fields, and so is not the tool with the manifest.
+func Removes(object *metav1.ObjectMeta, key string) bool {
+	owners := slices.DeleteFunc(slices.Clone(object.ManagedFields), func(e metav1.ManagedFieldsEntry) bool { return !manages(e, "metadata", "annotations", key) })
+	addedByTool := strings.HasPrefix(key, "meta.helm.sh/") || strings.HasPrefix(key, "kubectl.kubernetes.io/")
+	return !addedByTool && slices.ContainsFunc(owners, func(e metav1.ManagedFieldsEntry) bool {
+		return Is(e) && (e.Operation != metav1.ManagedFieldsOperationApply || len(owners) == 1 && manages(e, "spec", "selector"))
+	})
+}
+
 // Has reports whether a JSON object has the field with this path. Each key begins with the prefix.
 func Has(object json.RawMessage, prefix string, path []string) bool {
 	for _, key := range path {
