@@ -29,16 +29,14 @@ func Snapshots(before, after daemonset.Snapshot, o daemonset.Options) (Report, e
 	if c.after, err = newSide(after, o); err != nil {
 		return Report{}, err
 	}
-	c.report = Report{
-		DaemonSetRef: c.after.plan.DaemonSetRef,
-		Spec:         fields(c.before.ds, c.after.ds),
-		Before:       c.before.strategy(),
-		After:        c.after.strategy(),
-	}
-	c.report.Template = c.template(c.report.Spec)
+	c.report = Report{DaemonSetRef: c.after.plan.DaemonSetRef, Before: c.before.strategy(), After: c.after.strategy()}
 	if c.after.ds == nil {
 		c.report.DaemonSetRef = c.before.plan.DaemonSetRef
+	} else if c.before.ds != nil {
+		c.report.Spec = fields(c.before.ds, c.after.ds)
+		compareValues("policy", policyValue(c.before.ds), policyValue(c.after.ds), &c.report.Policy)
 	}
+	c.report.Template = c.template(c.report.Spec)
 	for _, name := range nodeNames(c.before.plan, c.after.plan) {
 		c.node(name)
 	}

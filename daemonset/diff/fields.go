@@ -13,23 +13,19 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset/internal/defaults"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
+	"github.com/daemonplan/daemonplan/rollout/policy"
 )
 
-// Field is a field of the spec that differs. Before and After are JSON. They are empty if the field does not exist, and
-// long values are cut.
+// Field is a field of the spec or the rollout policy that differs. Before and After are JSON. They are empty if the field does not
+// exist, and long values are cut.
 type Field struct {
 	Path   string `json:"path"` // such as spec.template.spec.containers[agent].image
 	Before string `json:"before,omitempty"`
 	After  string `json:"after,omitempty"`
 }
 
-// fields returns the fields that differ, sorted by path. A missing field equals its default. If one of the DaemonSets is
-// nil, the result is empty.
-func fields(before, after *appsv1.DaemonSet) []Field {
-	if before == nil || after == nil {
-		return nil
-	}
-	var list []Field
+// fields returns the fields that differ, sorted by path. A missing field equals its default.
+func fields(before, after *appsv1.DaemonSet) (list []Field) {
 	compareValues("spec", specValue(before), specValue(after), &list)
 	return list
 }
@@ -39,6 +35,20 @@ func specValue(ds *appsv1.DaemonSet) map[string]any {
 	ds = ds.DeepCopy()
 	defaults.Set(ds)
 	value, _ := runtime.DefaultUnstructuredConverter.ToUnstructured(&ds.Spec)
+	return value
+}
+
+// policyValue returns the rollout policy as a JSON value, which is nil without a policy, and the text of an invalid one.
+func policyValue(ds *appsv1.DaemonSet) any {
+	text, ok := ds.Annotations[policy.Annotation]
+	if !ok {
+		return nil
+	}
+	spec, err := policy.Parse([]byte(text))
+	if err != nil {
+		return text
+	}
+	value, _ := runtime.DefaultUnstructuredConverter.ToUnstructured(&spec)
 	return value
 }
 

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -17,6 +18,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 	"github.com/daemonplan/daemonplan/daemonset/internal/revisiondata"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
+	"github.com/daemonplan/daemonplan/internal/deploytool"
 )
 
 // Merged is the result of [Merge].
@@ -32,12 +34,23 @@ type Merged struct {
 //
 // Helm, server-side apply and kubectl create do not record the last applied manifest. Merge then assumes that it had all stored
 // fields, apart from those that servers, steering and kubectl rollout restart add.
+// An annotation of the DaemonSet, such as the rollout policy, then goes only if the managed fields show that the deploy tool has set it.
 //
-// Merge returns an error if the manifest cannot be decoded or merged. In all other respects it is like [Apply].
+// Merge returns an error if the manifest cannot be decoded or merged, or has an invalid rollout policy. In all other respects it is like [Apply].
 func Merge(stored *appsv1.DaemonSet, manifest []byte) (Merged, error) {
 	written, err := decode(manifest)
 	if err != nil {
 		return Merged{}, fmt.Errorf("diff: the manifest is invalid: %w", err)
+	}
+	if _, err := steer.ProgramOptions().Policy(written); err != nil {
+		return Merged{}, fmt.Errorf("diff: the rollout policy of the manifest is invalid: %w", err)
+	}
+	if stored != nil {
+		sent := stored.DeepCopy()
+		maps.DeleteFunc(sent.Annotations, func(key, _ string) bool {
+			return notIn(written.Annotations)(key) && deploytool.Removes(&stored.ObjectMeta, key)
+		})
+		stored = update(stored, sent)
 	}
 	replaced, err := Apply(stored, written)
 	if err != nil || stored == nil {

@@ -28,7 +28,8 @@ const (
 // Report says what a change does.
 type Report struct {
 	DaemonSetRef daemonset.Ref `json:"set"`
-	Spec         []Field       `json:"spec,omitempty"` // the changed fields, sorted by path
+	Spec         []Field       `json:"spec,omitempty"`   // the changed fields, sorted by path
+	Policy       []Field       `json:"policy,omitempty"` // the same for the rollout policy; an added or removed one has the path "policy"
 	Template     Template      `json:"template"`
 	Before       Strategy      `json:"before"`
 	After        Strategy      `json:"after"`
@@ -104,5 +105,7 @@ func (r Report) Counts() []Count {
 	return counts
 }
 
-// Empty reports whether the change has no effect on the spec or on a node.
-func (r Report) Empty() bool { return len(r.Spec) == 0 && len(r.Nodes) == 0 && !r.Template.Changed }
+// Empty reports whether the change has no effect on the spec, the rollout policy or a node.
+func (r Report) Empty() bool {
+	return len(r.Spec)+len(r.Policy)+len(r.Nodes) == 0 && !r.Template.Changed
+}

@@ -21,6 +21,9 @@ func Describe(r Report, names int) string {
 	for _, f := range r.Spec {
 		lines.Add(1, f.Path+": "+cmp.Or(f.Before, "(none)")+" -> "+cmp.Or(f.After, "(none)"))
 	}
+	for _, f := range r.Policy {
+		lines.Add(0, f.Path+": "+cmp.Or(f.Before, "(none)")+" -> "+cmp.Or(f.After, "(removed)"))
+	}
 	if r.Template.Rejected {
 		newPods := ""
 		if r.After.Steered {
