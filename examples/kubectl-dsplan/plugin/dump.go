@@ -29,7 +29,7 @@ func (r *reader) dump(ctx context.Context) error {
 			return err
 		}
 		for _, item := range list.Items {
-			item.SetManagedFields(statusManagers(&item))
+			item.SetManagedFields(managersOf(&item))
 			all.Items = append(all.Items, item)
 		}
 	}
@@ -41,15 +41,18 @@ func (r *reader) dump(ctx context.Context) error {
 	return printer.PrintObj(all, r.Out)
 }
 
-// statusManagers returns who writes the status of a DaemonSet, because that shows who follows its policy. It is nil for other kinds.
-func statusManagers(item *unstructured.Unstructured) (managers []metav1.ManagedFieldsEntry) {
+// managersOf returns the managed fields that show who follows the policy of a DaemonSet, and who has set it. It is nil for other kinds.
+func managersOf(item *unstructured.Unstructured) (managers []metav1.ManagedFieldsEntry) {
 	if item.GetKind() != string(daemonset.DaemonSetKind) {
 		return nil
 	}
 	for _, m := range item.GetManagedFields() {
-		if m.FieldsType, m.FieldsV1 = "", nil; m.Subresource == "status" {
-			managers = append(managers, m)
+		if m.Subresource == "status" {
+			m.FieldsType, m.FieldsV1 = "", nil
+		} else if m.FieldsV1 == nil {
+			continue
 		}
+		managers = append(managers, m)
 	}
 	return managers
 }

@@ -45,7 +45,8 @@ Exit status with --watch:
   1  an error, the DaemonSet was deleted, or the API server is unreachable at the start or at the timeout
   2  wrong usage
   3  the update is still unfinished after --timeout
-  4  stalled or rejected, or an update with a rollout policy returned to the stable revision during the watch`
+  4  stalled or rejected, or an update with a rollout policy returned to the stable revision during the watch;
+     also outdated pods under OnDelete, if a key of our annotations is misspelled or misplaced`
 
 	simulateHelp = `. A SHARE is a number from 0 to 1.
 

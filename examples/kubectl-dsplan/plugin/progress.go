@@ -7,6 +7,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/control"
+	"github.com/daemonplan/daemonplan/daemonset/dump"
 	"github.com/daemonplan/daemonplan/daemonset/status"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
 	"github.com/daemonplan/daemonplan/daemonset/summary"
@@ -19,7 +20,10 @@ func (s *statusReader) progress(report status.Report, ds *appsv1.DaemonSet) stri
 		s.noteOnce(ds.Namespace + "/" + ds.Name + ": " + note)
 	}
 	if r := report.Rollout.DeepCopy(); r != nil {
-		r.SetNext(s.ownStep(r, ds))
+		if next := r.Next; next.Action == daemonset.ActionApprove { // the command of the plugin replaces the annotation
+			next.Command = strings.TrimSpace(fmt.Sprintf("kubectl dsplan approve -n %s %s %s %s", shellWord(ds.Namespace), shellWord(ds.Name), shellWord(r.Approval), s.clusterFlags()))
+			r.SetNext(next)
+		}
 		r.Message = strings.TrimSpace(control.Unattended(ds) + " " + r.Message)
 		report.Rollout = r
 	}
@@ -28,18 +32,12 @@ func (s *statusReader) progress(report status.Report, ds *appsv1.DaemonSet) stri
 
 // reportOn returns what the command status finds, with commands for this cluster.
 func (s *statusReader) reportOn(snapshot daemonset.Snapshot) (status.Report, error) {
+	for _, typo := range dump.PolicyTypos(snapshot.Objects, "") {
+		s.noteOnce(snapshot.Objects.DaemonSet.Namespace + "/" + snapshot.Objects.DaemonSet.Name + ": warning: " + typo)
+	}
 	o := status.Options{Deadline: s.deadline, Plan: steer.ProgramOptions()}
 	o.Plan.KubectlFlags = s.clusterFlags()
 	return status.FromSnapshot(snapshot, o)
-}
-
-// ownStep returns the next step. An approval gets the command of the plugin instead of the annotation.
-func (s *statusReader) ownStep(r *daemonset.Rollout, ds *appsv1.DaemonSet) daemonset.NextStep {
-	next := r.Next
-	if next.Action == daemonset.ActionApprove {
-		next.Command = strings.TrimSpace(fmt.Sprintf("kubectl dsplan approve -n %s %s %s %s", shellWord(ds.Namespace), shellWord(ds.Name), shellWord(r.Approval), s.clusterFlags()))
-	}
-	return next
 }
 
 // clusterFlags repeats the flags that select the cluster, so that a copied command does not change another one. It omits credentials.

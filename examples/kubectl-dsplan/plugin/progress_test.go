@@ -51,7 +51,11 @@ func objectServer(t *testing.T, o *daemonset.Objects) http.HandlerFunc {
 		w.Header().Set("Content-Type", "application/json")
 		var answer any = o.DaemonSet
 		if items, ok := lists[path.Base(r.URL.Path)]; ok {
-			answer = map[string]any{"apiVersion": "v1", "kind": "List", "metadata": metav1.ListMeta{}, "items": items}
+			list := map[string]any{"apiVersion": "v1", "kind": "List", "metadata": metav1.ListMeta{}, "items": items}
+			if path.Base(r.URL.Path) == "daemonsets" { // a watch decodes this list with client-go
+				list["apiVersion"], list["kind"] = "apps/v1", "DaemonSetList"
+			}
+			answer = list
 		}
 		assert.NoError(t, json.NewEncoder(w).Encode(answer))
 	}

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/dump"
 	"github.com/daemonplan/daemonplan/daemonset/status"
 	"github.com/daemonplan/daemonplan/examples/dsplan/live"
 	appsv1 "k8s.io/api/apps/v1"
@@ -108,6 +110,9 @@ func (w *watcher) conclude(report status.Report) (bool, error) {
 		w.warnf("the update to %s was given up; the DaemonSet returns to the stable revision %s", undone, report.Revision)
 		w.exit = live.ExitStatus(status.Stalled)
 		return true, nil // a rollback must not look like a complete update
+	case report.Phase == status.WaitingForDelete && len(dump.PolicyTypos(daemonset.Objects{DaemonSet: w.seen}, "")) > 0:
+		w.warnf("no pod updates, because the strategy is OnDelete and no rollout policy applies; correct the annotation")
+		w.exit = live.ExitStatus(status.Stalled)
 	case last.Revision != "" && last.Revision != report.Revision:
 		w.warnf("the template has changed; now watching the revision %s", report.Revision)
 	}

@@ -73,16 +73,20 @@ func compareWithManifests(snapshot *dump.Cluster, manifests []dump.DaemonSet) []
 		if c.err != nil {
 			return c
 		}
-		merged, err := diff.Merge(before.Objects.DaemonSet, manifest.Manifest)
-		if err != nil {
-			c.err = err
+		stored := before.Objects.DaemonSet.DeepCopy()
+		isLastApplied := snapshot.IsManifest() && stored != nil && stored.UID == ""
+		if isLastApplied {
+			stored.Annotations = nil
+		}
+		merged, err := diff.Merge(stored, manifest.Manifest)
+		if c.err = err; err != nil {
 			return c
 		}
 		c.after, c.assumed = snapshot.ObjectsOf(merged.DaemonSet), merged.Assumed
 		if before.Name != "" {
 			c.after.Revisions = before.Objects.Revisions
 		}
-		if snapshot.IsManifest() && before.Name != "" && before.Objects.DaemonSet.UID == "" { // it is the last applied manifest
+		if isLastApplied {
 			c.assumed = nil
 		}
 		return c
@@ -133,7 +137,7 @@ func (r *run) compare(c comparison, maxNames int) {
 	if err != nil {
 		r.exit = exitFailed
 	}
-	switch note := r.followerNote(c.name, c.after.DaemonSet); {
+	switch note := r.policyWarnings(c.name, c.after); {
 	case err != nil && r.output == jsonOutput:
 		r.printJSON(diffJSON{DaemonSet: c.name, Counts: []diff.Count{}, Error: shorten(err)})
 	case err != nil:

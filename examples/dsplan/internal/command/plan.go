@@ -120,7 +120,7 @@ func (r *run) planEach(daemonSets []dump.DaemonSet, origin string, v view) {
 		if p.err != nil {
 			r.exit = exitFailed
 		}
-		switch note := r.followerNote(p.name, ds.Objects.DaemonSet); {
+		switch note := r.policyWarnings(p.name, ds.Objects); {
 		case r.output == jsonOutput:
 			r.printJSON(v.json(p))
 		case p.err != nil:

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"regexp"
 
+	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/dump"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
 	"github.com/daemonplan/daemonplan/examples/internal/policyword"
 	"github.com/daemonplan/daemonplan/rollout/policy"
@@ -14,20 +16,25 @@ import (
 // maxPolicyFile ends the reading of a wrong or endless file.
 const maxPolicyFile = 1 << 20
 
-// followerNote returns a line if the answer for a DaemonSet ignores its rollout policy, or guesses who follows it. If the output is
-// for programs, it prints the note as a warning instead.
-func (r *run) followerNote(name string, ds *appsv1.DaemonSet) string {
-	_, note := steer.Assume(ds, r.options())
-	switch {
-	case note == "":
-	case r.output == jsonOutput, r.output == htmlOutput:
-		r.warn(oneLine(name + ": " + note))
-	case steer.FollowerOf(ds) == steer.ByUnknown:
-		return "assumed: " + note + "\n"
-	default:
-		return "note: " + oneLine(note) + "\n"
+// policyWarnings returns lines about typos in the rollout policy, and a line if the answer ignores the policy or guesses who
+// follows it. If the output is for programs, it prints them to the standard error instead.
+func (r *run) policyWarnings(name string, o daemonset.Objects) (lines string) {
+	add := func(label, text string) {
+		if r.output == jsonOutput || r.output == htmlOutput {
+			r.warn(oneLine(name + ": " + text))
+		} else {
+			lines += label + ": " + oneLine(text) + "\n"
+		}
 	}
-	return ""
+	for _, typo := range dump.PolicyTypos(o, r.policyText) {
+		add("warning", typo)
+	}
+	if _, note := steer.Assume(o.DaemonSet, r.options()); note != "" && steer.FollowerOf(o.DaemonSet) == steer.ByUnknown {
+		add("assumed", note)
+	} else if note != "" {
+		add("note", note)
+	}
+	return lines
 }
 
 // policyNote returns a line with the fields of the policy, if the policy is a word.

@@ -104,7 +104,7 @@ func (s *simulation) simulate(ctx context.Context, ds dump.DaemonSet) {
 		s.exit = exitFailed
 	}
 	result.Capacity.Notes = append(s.ignoredFaults(ds), result.Capacity.Notes...)
-	switch note := s.followerNote(name, ds.Objects.DaemonSet); s.output {
+	switch note := s.policyWarnings(name, ds.Objects); s.output {
 	case htmlOutput:
 		s.pages = append(s.pages, result)
 	case jsonOutput:

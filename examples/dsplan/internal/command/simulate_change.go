@@ -83,17 +83,24 @@ func (s *simulation) merge(live dump.DaemonSet, manifest *dump.DaemonSet) (err e
 		manifest.Objects.DaemonSet, err = diff.Apply(live.Objects.DaemonSet, manifest.Objects.DaemonSet)
 		return err
 	}
-	merged, err := diff.Merge(live.Objects.DaemonSet, manifest.Manifest)
+	stored := live.Objects.DaemonSet
+	merged, err := diff.Merge(stored, manifest.Manifest)
+	if err != nil {
+		return fmt.Errorf("%s: %w", nameOf(*manifest), err)
+	}
 	if len(merged.Assumed) > 0 {
 		s.warn(nameOf(live) + ": " + strings.TrimSpace(describeAssumed(merged.Assumed)))
 	}
-	if err == nil && steer.FollowerOf(live.Objects.DaemonSet) == steer.BySteering && steer.FollowerOf(merged.DaemonSet) != steer.BySteering {
-		s.warn(nameOf(live) + ": the manifest ends steering, so kube-controller-manager updates the pods without the rollout policy")
+	if stored != nil && stored.Annotations[policy.Annotation] != "" && merged.DaemonSet.Annotations[policy.Annotation] == "" {
+		s.warn(nameOf(live) + ": the manifest removes the rollout policy")
+	}
+	if steer.FollowerOf(stored) == steer.BySteering && steer.FollowerOf(merged.DaemonSet) != steer.BySteering {
+		s.warn(nameOf(live) + ": the manifest ends steering, so kube-controller-manager follows the update strategy without the rollout policy")
 		delete(merged.DaemonSet.Annotations, policy.Annotation)
 		delete(merged.DaemonSet.Annotations, policy.PausedAnnotation)
 	}
 	manifest.Objects.DaemonSet = merged.DaemonSet
-	return err
+	return nil
 }
 
 // applyChange replaces DaemonSets with changed copies, as an API server would. It returns an error if a part of the change fits
