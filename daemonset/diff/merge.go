@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -14,6 +15,7 @@ import (
 	kjson "k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/apimachinery/pkg/util/strategicpatch"
 
+	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/defaults"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 	"github.com/daemonplan/daemonplan/daemonset/internal/revisiondata"
@@ -42,7 +44,7 @@ func Merge(stored *appsv1.DaemonSet, manifest []byte) (Merged, error) {
 	if err != nil {
 		return Merged{}, fmt.Errorf("diff: the manifest is invalid: %w", err)
 	}
-	if _, err := steer.ProgramOptions().Policy(written); err != nil {
+	if err := checkPolicy(written); err != nil {
 		return Merged{}, fmt.Errorf("diff: the rollout policy of the manifest is invalid: %w", err)
 	}
 	if stored != nil {
@@ -64,6 +66,17 @@ func Merge(stored *appsv1.DaemonSet, manifest []byte) (Merged, error) {
 		return Merged{}, fmt.Errorf("diff: the manifest of %s/%s cannot be merged: %w", stored.Namespace, stored.Name, err)
 	}
 	return Merged{DaemonSet: update(stored, patched)}, nil
+}
+
+// checkPolicy needs a plan, because a rollout policy can also conflict with the update strategy.
+func checkPolicy(ds *appsv1.DaemonSet) error {
+	o := steer.ProgramOptions()
+	o.Steer = steer.IsRequested(ds)
+	plan, _ := daemonset.Compute(daemonset.Snapshot{Objects: daemonset.Objects{DaemonSet: ds}, Now: time.Unix(1, 0)}, o) // Snapshots reports other errors
+	if i := slices.IndexFunc(plan.Warnings, func(w daemonset.Warning) bool { return w.Reason == daemonset.InvalidPolicy }); i >= 0 {
+		return errors.New(plan.Warnings[i].Detail)
+	}
+	return nil
 }
 
 // assume corrects the result of Apply, and compares it with a merge that removes nothing.

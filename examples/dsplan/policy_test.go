@@ -87,8 +87,8 @@ func TestManifestDropsPolicy(t *testing.T) {
 }
 
 func TestManifestWithInvalidPolicy(t *testing.T) {
-	for give, want := range map[string]string{"rollout-policy: 'bakeTme: 1m'": "bakeTme", "paused: soon": "must be true or false"} {
-		with := " -with " + write(t, "new.yaml", agentWith("RollingUpdate", "agent:v2", "annotations: {daemonplan.dev/"+give+"}"))[0]
+	for give, want := range map[string]string{"rollout-policy: 'bakeTme: 1m'": "bakeTme", "paused: soon": "must be true or false", "rollout-policy: 'keepStable: true'": "impossible with steering"} {
+		with := " -with " + write(t, "new.yaml", agentWith("OnDelete", "agent:v2", "annotations: {daemonplan.dev/"+give+"}"))[0]
 		for _, command := range []string{"diff", "diff -o json", "simulate"} {
 			got := runOn(withPods(agentWith("RollingUpdate", "agent:v1", "uid: u")), command+with)
 			assert.Equal(t, 1, got.status, command)
