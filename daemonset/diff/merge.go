@@ -11,6 +11,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	kjson "k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/apimachinery/pkg/util/strategicpatch"
@@ -21,6 +22,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset/internal/revisiondata"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
 	"github.com/daemonplan/daemonplan/internal/deploytool"
+	"github.com/daemonplan/daemonplan/rollout/policy"
 )
 
 // Merged is the result of [Merge].
@@ -37,6 +39,7 @@ type Merged struct {
 // Helm, server-side apply and kubectl create do not record the last applied manifest. Merge then assumes that it had all stored
 // fields, apart from those that servers, steering and kubectl rollout restart add.
 // An annotation of the DaemonSet, such as the rollout policy, then goes only if the managed fields show that the deploy tool has set it.
+// Without them, the rollout policy of a Helm release is assumed to go.
 //
 // Merge returns an error if the manifest cannot be decoded or merged, or has an invalid rollout policy. In all other respects it is like [Apply].
 func Merge(stored *appsv1.DaemonSet, manifest []byte) (Merged, error) {
@@ -47,19 +50,13 @@ func Merge(stored *appsv1.DaemonSet, manifest []byte) (Merged, error) {
 	if err := checkPolicy(written); err != nil {
 		return Merged{}, fmt.Errorf("diff: the rollout policy of the manifest is invalid: %w", err)
 	}
-	if stored != nil {
-		sent := stored.DeepCopy()
-		maps.DeleteFunc(sent.Annotations, func(key, _ string) bool {
-			return notIn(written.Annotations)(key) && deploytool.Removes(&stored.ObjectMeta, key)
-		})
-		stored = update(stored, sent)
-	}
+	stored, assumed := dropAnnotations(stored, written)
 	replaced, err := Apply(stored, written)
 	if err != nil || stored == nil {
 		return Merged{DaemonSet: replaced}, err
 	}
 	if _, known := lastApplied(stored); !known {
-		return assume(stored, replaced, manifest), nil
+		return assume(stored, replaced, manifest, assumed), nil
 	}
 	patched, err := threeWay(stored, []byte(stored.Annotations[corev1.LastAppliedConfigAnnotation]), manifest)
 	if err != nil {
@@ -79,8 +76,24 @@ func checkPolicy(ds *appsv1.DaemonSet) error {
 	return nil
 }
 
+// dropAnnotations removes what the deploy tool took from an earlier manifest, and the new one lacks. See Merged.Assumed for the paths.
+func dropAnnotations(stored, written *appsv1.DaemonSet) (_ *appsv1.DaemonSet, assumed []string) {
+	if stored == nil {
+		return nil, nil
+	}
+	_, known := lastApplied(stored)
+	known = known || slices.ContainsFunc(stored.ManagedFields, func(e metav1.ManagedFieldsEntry) bool { return e.Subresource == "" })
+	sent, lacks := stored.DeepCopy(), notIn(written.Annotations)
+	maps.DeleteFunc(sent.Annotations, func(key, _ string) bool { return lacks(key) && deploytool.Removes(&stored.ObjectMeta, key) })
+	if key := policy.Annotation; !known && lacks(key) && sent.Annotations[key] != "" && sent.Annotations["meta.helm.sh/release-name"] != "" {
+		delete(sent.Annotations, key)
+		assumed = []string{"metadata.annotations." + key}
+	}
+	return update(stored, sent), assumed
+}
+
 // assume corrects the result of Apply, and compares it with a merge that removes nothing.
-func assume(stored, replaced *appsv1.DaemonSet, manifest []byte) Merged {
+func assume(stored, replaced *appsv1.DaemonSet, manifest []byte, assumed []string) Merged {
 	var removed []Field
 	if patched, err := threeWay(stored, nil, manifest); err == nil {
 		keepAdded(&replaced.Spec.Template, &patched.Spec.Template)
@@ -91,7 +104,7 @@ func assume(stored, replaced *appsv1.DaemonSet, manifest []byte) Merged {
 	} else { // server-side apply merges more lists, such as one port with two protocols
 		removed = slices.DeleteFunc(fields(stored, replaced), func(f Field) bool { return f.After != "" })
 	}
-	result := Merged{DaemonSet: update(stored, replaced)}
+	result := Merged{DaemonSet: update(stored, replaced), Assumed: assumed}
 	for _, f := range removed {
 		result.Assumed = append(result.Assumed, f.Path)
 	}

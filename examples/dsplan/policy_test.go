@@ -78,6 +78,8 @@ func TestManifestDropsPolicy(t *testing.T) {
 		assert.Contains(t, got.err, "the manifest removes the rollout policy")
 	}
 	assert.Contains(t, runOn(agentWith("RollingUpdate", "agent:v1", annotation), "diff"+with).out, removed, "two manifests")
+	helm := withPods(agentWith("RollingUpdate", "agent:v1", "uid: u, "+strings.Replace(annotation, "{", "{meta.helm.sh/release-name: agent, ", 1)))
+	assert.Regexp(t, `(?s)-> \(removed\).*assumed:.*metadata.annotations.daemonplan.dev/rollout-policy`, runOn(helm, "diff"+with).out, "no managed fields")
 
 	byHand := setBy("kubectl-annotate, operation: Update")
 	assert.NotContains(t, runOn(byHand, "diff"+with).out, "(removed)")
