@@ -67,6 +67,9 @@ func (s *side) strategy() Strategy {
 	if strategy.Type == "" {
 		strategy.Type = string(appsv1.RollingUpdateDaemonSetStrategyType)
 	}
+	if s.onDelete() {
+		strategy.Operator = inspect.Operator(s.ds)
+	}
 	for i := range s.plan.Nodes {
 		if s.plan.Nodes[i].Placement.Decision.ShouldRun() {
 			strategy.Desired++

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/diff"
@@ -38,6 +39,22 @@ func TestChangedPolicy(t *testing.T) {
 			assert.Equal(t, tt.want == "", r.Empty())
 		})
 	}
+}
+
+func TestOperatorDeletes(t *testing.T) {
+	old := plantest.DaemonSet("demo/agent", plantest.OnDelete())
+	old.OwnerReferences = []metav1.OwnerReference{{Kind: "Driver", Name: "gpus"}}
+	before := plantest.Snapshot(old, old, plantest.Node("a"), plantest.Pod(old, "a"))
+	manifest, err := json.Marshal(plantest.DaemonSet("demo/agent", plantest.OnDelete(), plantest.Image("v2")))
+	require.NoError(t, err)
+	merged, err := diff.Merge(before.Objects.DaemonSet, manifest)
+	require.NoError(t, err)
+	after := before
+	after.Objects.DaemonSet = merged.DaemonSet
+	r, err := diff.Snapshots(before, after, daemonset.Options{})
+	require.NoError(t, err)
+	assert.Contains(t, diff.Describe(r, 3), "Driver gpus probably deletes the outdated pods")
+	assert.NotContains(t, diff.Describe(r, 3), "a user")
 }
 
 func TestWhoRemovesThePolicy(t *testing.T) {

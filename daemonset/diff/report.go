@@ -18,7 +18,7 @@ const (
 	NoLongerEligible Effect = "NoLongerEligible" // the node is no longer eligible; an existing pod stays
 	Replaced         Effect = "Replaced"         // the pod will now be replaced
 	Patched          Effect = "Patched"          // the pod will now be updated in place
-	Outdated         Effect = "Outdated"         // the pod becomes outdated, and OnDelete leaves it until a user deletes it
+	Outdated         Effect = "Outdated"         // the pod becomes outdated, and OnDelete leaves it until a user or an operator deletes it
 	Kept             Effect = "Kept"             // the pod would have been replaced or deleted, and now stays
 	Delayed          Effect = "Delayed"          // a change that would have happened now must wait
 	StartsNow        Effect = "StartsNow"        // a change that had to wait happens now
@@ -58,7 +58,8 @@ type Strategy struct {
 	MaxUnavailable  int    `json:"maxUnavailable"`
 	MaxSurge        int    `json:"maxSurge"`
 	MinReadySeconds int32  `json:"minReadySeconds,omitempty"`
-	Steered         bool   `json:"steered,omitempty"` // a program deletes the outdated pods; see package steer
+	Steered         bool   `json:"steered,omitempty"`  // a program deletes the outdated pods; see package steer
+	Operator        string `json:"operator,omitempty"` // with OnDelete and no steering, the owner of the DaemonSet, which probably deletes them
 }
 
 // Node is a node on which the change has an effect.

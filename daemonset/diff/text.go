@@ -83,6 +83,8 @@ func (r *Report) podsText() string {
 	switch t := r.Template; {
 	case t.Replaced > 0:
 		return "; pods are replaced on " + plain.Count(t.Replaced, "node")
+	case r.After.Operator != "" && (t.Outdated > 0 || t.Changed && !r.hasNodes()):
+		return "; " + inspect.OperatorDeletes(r.After.Operator, "the outdated pods")
 	case t.Outdated > 0:
 		return "; outdated pods stay on " + plain.Count(t.Outdated, "node") + " until a user deletes them"
 	case !t.Changed || t.Patched > 0:

@@ -25,8 +25,8 @@
 //   - It reports [Churn] after at least eight changes of the template, or eight creates for each new pod, at most ten minutes apart on
 //     average. A pod must also have been replaced in the last 20 minutes. Nodes that come and go are no churn.
 //     It names the program whose events report the eviction of at least three of the pods.
-//   - It reports [ControllerIdle] if the spec is not observed within the deadline, or if the stored status counts too few nodes for as
-//     long. Labels and taints have no time, so the count needs a pod that tolerates everything, and selects at most the platform.
+//   - It reports [ControllerIdle] if a new DaemonSet is not observed within the deadline, or if the stored status counts too few nodes
+//     for as long. Labels and taints have no time, so the count needs a pod that tolerates everything, and selects at most the platform.
 //   - It names a claim that all pods share, if at most one pod works and the others wait for their volume.
 //
 // Advice gives the safe step first, and asks who owns an object before it changes it. A node with a deletion time, or with the

@@ -15,28 +15,18 @@ import (
 // idleController returns a problem without a node if the stored status has been out of date for longer than the deadline.
 // Otherwise it returns the zero value. The status of a custom resource need not have these fields.
 func (e *evaluation) idleController() Problem {
-	p := Problem{Cause: ControllerIdle, Overdue: true, Since: e.unobservedSince(), Text: "the controller has not observed the spec"}
-	if e.ds.Status.ObservedGeneration >= e.ds.Generation {
-		p.Since, p.Text = e.uncountedSince(), "the stored status still counts "+plain.Count(int(e.ds.Status.DesiredNumberScheduled), "node")
+	p := Problem{Cause: ControllerIdle, Overdue: true}
+	switch stored := &e.ds.Status; {
+	case stored.ObservedGeneration >= e.ds.Generation:
+		p.Since, p.Text = e.uncountedSince(), "the stored status still counts "+plain.Count(int(stored.DesiredNumberScheduled), "node")
+	case stored.ObservedGeneration == 0: // a later change of the spec has no reliable time
+		p.Since, p.Text = e.ds.CreationTimestamp.Time, "the controller has never observed the DaemonSet"
 	}
 	if kind := e.plan.Owner.Kind; p.Since.IsZero() || e.isRecent(p.Since) || kind != "" && kind != string(daemonset.DaemonSetKind) {
 		return Problem{}
 	}
 	p.Next = "Check that kube-controller-manager, or the program that replaces its DaemonSet controller, runs and has a leader. Then read its log."
 	return p
-}
-
-// unobservedSince returns the latest time at which the controller can have got a spec that it has not observed; zero if that is unknown.
-func (e *evaluation) unobservedSince() (since time.Time) {
-	if e.ds.Status.ObservedGeneration == 0 {
-		return e.ds.CreationTimestamp.Time
-	}
-	for _, m := range e.ds.ManagedFields {
-		if m.Time != nil && m.Subresource == "" {
-			since = kube.Later(since, m.Time.Time)
-		}
-	}
-	return since
 }
 
 // uncountedSince returns since when there are more eligible nodes than the stored status counts; zero if that is unknown.

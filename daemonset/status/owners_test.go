@@ -123,12 +123,6 @@ func TestIdleController(t *testing.T) {
 	selects := func(key, value string) func(*corev1.PodSpec) {
 		return func(s *corev1.PodSpec) { s.NodeSelector = map[string]string{key: value} }
 	}
-	edited := func(age time.Duration) step {
-		return func(o *daemonset.Objects) {
-			o.DaemonSet.Generation = 2
-			o.DaemonSet.ManagedFields = []metav1.ManagedFieldsEntry{{Time: ptr.To(ago(age))}, {Subresource: "status", Time: ptr.To(ago(0))}}
-		}
-	}
 	const idle, works = "Stalled ControllerIdle on node a", "Progressing"
 	var golden strings.Builder
 	for _, tt := range []struct {
@@ -139,9 +133,7 @@ func TestIdleController(t *testing.T) {
 		{"uncounted node", report(same), idle},
 		{"only the system is selected", report(selects(corev1.LabelOSStable, "linux")), idle},
 		{"never observed", report(selects("agent", "on"), stored(0, 0)), idle},
-		{"old change", report(same, edited(time.Hour)), idle},
-		{"new change", report(same, edited(minute)), works},
-		{"change without a time", report(same, func(o *daemonset.Objects) { o.DaemonSet.Generation = 2 }), works},
+		{"the change can be new", report(same, func(o *daemonset.Objects) { o.DaemonSet.Generation = 2 }), works},
 		{"new DaemonSet", report(same, stored(0, 0), func(o *daemonset.Objects) { o.DaemonSet.CreationTimestamp = ago(minute) }), works},
 		{"new node", report(same, newNode), works},
 		{"the label can be new", report(selects("agent", "on")), works},

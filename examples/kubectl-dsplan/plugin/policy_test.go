@@ -39,6 +39,15 @@ func TestMisspelledKeyUnderOnDelete(t *testing.T) {
 	}
 }
 
+func TestSteerWarnsOfTypos(t *testing.T) {
+	ds, path := plantest.DaemonSet("demo/agent"), filepath.Join(t.TempDir(), "policy.yaml")
+	require.NoError(t, os.WriteFile(path, []byte("canary: {nodes: 1, perLabel: pol}"), 0o600))
+	o := plantest.Snapshot(ds, plantest.Node("a", plantest.Label("pool", "x")), plantest.Pod(ds, "a")).Objects
+	out, exit := askServer(t, objectServer(t, &o), "steer", "agent", "-n=demo", "--dry-run=client", "--policy", path)
+	assert.Zero(t, exit, out)
+	assert.Contains(t, out, "no node has the label pol,")
+}
+
 func TestPolicyOfManifest(t *testing.T) {
 	file := func(options ...plantest.DaemonSetOption) string {
 		ds := plantest.DaemonSet("demo/agent", options...)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/control"
+	"github.com/daemonplan/daemonplan/daemonset/dump"
 	"github.com/daemonplan/daemonplan/examples/internal/policyword"
 	"github.com/spf13/cobra"
 )
@@ -92,7 +93,11 @@ func (a *app) steerCommand() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		err = w.change(ctx, args[0], func(s daemonset.Snapshot) (control.Change, error) { return control.Steer(s, text) })
+		err = w.change(ctx, args[0], func(s daemonset.Snapshot) (control.Change, error) {
+			c, err := control.Steer(s, text)
+			c.Warnings = append(c.Warnings, dump.PolicyTypos(s.Objects, string(text))...)
+			return c, err
+		})
 		if err == nil {
 			fmt.Fprint(w.Out, wrapped(w.Out, policyword.Note(string(text))))
 		}
