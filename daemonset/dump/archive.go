@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"cmp"
 	"compress/gzip"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -15,7 +16,10 @@ import (
 	"strings"
 )
 
-const tarBlock = 512
+const (
+	tarBlock = 512
+	emptyZip = "PK\x05\x06"
+)
 
 var errAfterTar = errors.New("has data after the end of the archive; name each archive by itself")
 
@@ -26,13 +30,22 @@ func hasMagic(head []byte, offset int, magics ...string) bool {
 
 func isUTF16(head []byte) bool { return hasMagic(head, 0, "\xff\xfe", "\xfe\xff") }
 
-// isBinary recognizes xz, zstd, bzip2, 7z and most other files that are not text. Logs further down can contain any byte.
+// isOtherArchive recognizes xz, zstd, bzip2 and 7z.
+func isOtherArchive(head []byte) bool {
+	return hasMagic(head, 0, "\xfd7zXZ", "\x28\xb5\x2f\xfd", "BZh", "7z\xbc\xaf")
+}
+
+// isBinary recognizes most files that are not text. Logs further down can contain any byte.
 func isBinary(head []byte) bool {
-	return hasMagic(head, 0, "\xfd7zXZ", "\x28\xb5\x2f\xfd", "BZh", "7z\xbc\xaf") ||
-		len(head) >= 128 && !isUTF16(head) && bytes.IndexByte(head[:128], 0) >= 0
+	return isOtherArchive(head) || len(head) >= 128 && !isUTF16(head) && bytes.IndexByte(head[:128], 0) >= 0
 }
 
 func isTar(head []byte) bool { return hasMagic(head, 257, "ustar\x00", "ustar  \x00") }
+
+// isCutTar recognizes the start of a first header, in which zeros follow the name.
+func isCutTar(head []byte) bool {
+	return len(head) < tarBlock && bytes.Contains(head, []byte{0, 0, 0, 0})
+}
 
 // isEmptyTar recognizes an archive without members, which has only its empty blocks.
 func isEmptyTar(head []byte) bool {
@@ -77,16 +90,20 @@ func gzipSize(packed io.Reader) int64 {
 
 func (l *loader) readTar(in input) error {
 	var offset int64
-	stream := meter{in.reader, &offset}
+	var end zeros
+	stream := io.TeeReader(meter{in.reader, &offset}, &end)
 	archive := tar.NewReader(stream)
 	for {
 		before := offset
 		h, err := archive.Next()
 		switch {
-		case errors.Is(err, io.EOF) && offset-before < tarBlock: // the empty blocks at the end are missing
+		case errors.Is(err, io.EOF) && min(offset-before, end.count) < tarBlock: // the empty blocks at the end are missing
 			return in.wrap(io.ErrUnexpectedEOF)
 		case errors.Is(err, io.EOF):
-			_, err = io.Copy(padding{}, stream) // gzip compares its checksum at the end
+			rest, err := io.Copy(io.Discard, stream) // gzip compares its checksum at the end
+			if rest > end.count {
+				err = errAfterTar
+			}
 			return in.wrap(err)
 		case err != nil && !errors.Is(err, tar.ErrInsecurePath):
 			return in.wrap(err)
@@ -104,17 +121,19 @@ func (l *loader) readTar(in input) error {
 	}
 }
 
-// padding accepts only zeros.
-type padding struct{}
+// zeros counts the zeros at the end of what it receives.
+type zeros struct{ count int64 }
 
-func (padding) Write(p []byte) (int, error) {
-	if bytes.Count(p, []byte{0}) < len(p) {
-		return 0, errAfterTar
+func (z *zeros) Write(p []byte) (int, error) {
+	rest := len(bytes.TrimRight(p, "\x00"))
+	if rest > 0 {
+		z.count = 0
 	}
+	z.count += int64(len(p) - rest)
 	return len(p), nil
 }
 
-func (l *loader) readZip(in input) error {
+func (l *loader) readZip(in input, head []byte) error {
 	if in.whole == nil { // the index is at the end
 		data, err := in.content()
 		if err != nil {
@@ -123,7 +142,10 @@ func (l *loader) readZip(in input) error {
 		in.whole = io.NewSectionReader(bytes.NewReader(data), 0, int64(len(data)))
 	}
 	archive, err := zip.NewReader(in.whole, in.whole.Size())
-	if err != nil && !errors.Is(err, zip.ErrInsecurePath) {
+	if err == nil || errors.Is(err, zip.ErrInsecurePath) {
+		err = checkIndex(archive, head)
+	}
+	if err != nil {
 		return fmt.Errorf("%s: %w; it may be cut off", in.name, err)
 	}
 	for _, file := range archive.File {
@@ -133,6 +155,21 @@ func (l *loader) readZip(in input) error {
 		}
 	}
 	return nil
+}
+
+// checkIndex returns an error unless the index lists the first member. In a cut archive, package zip can find the index of a nested one.
+func checkIndex(archive *zip.Reader, head []byte) error {
+	const header = 30 // bytes before the name and the extra field; the last four are their lengths
+	if len(head) < header || hasMagic(head, 0, emptyZip) {
+		return nil
+	}
+	first := header + int64(binary.LittleEndian.Uint16(head[header-4:])) + int64(binary.LittleEndian.Uint16(head[header-2:]))
+	for _, file := range archive.File {
+		if offset, _ := file.DataOffset(); offset == first {
+			return nil
+		}
+	}
+	return zip.ErrFormat
 }
 
 func (in input) member(name string, size int64) input {

@@ -17,8 +17,8 @@
 // precedence over a manifest of the same object. [Cluster.Notes] counts the skipped files. If a file cannot be read, its kind decides:
 //
 //   - A file that the caller names is an error. So is a file with stored DaemonSets, Nodes, Pods or ControllerRevisions, or with a name
-//     such as pods.json, and an archive that has added such objects.
-//   - A manifest, another list or another archive is skipped if the input has a DaemonSet with a UID. Otherwise it is an error.
+//     such as pods.json. So is every damaged or cut-off archive, because objects can follow a log. Only a single compressed log is skipped.
+//   - A manifest or another list is skipped if the input has a DaemonSet with a UID. Otherwise it is an error.
 //   - Any other file is skipped.
 //
 // # Manifests

@@ -76,7 +76,7 @@ func checkRendered(dir string) error {
 
 // Read adds the objects of a YAML or JSON file, or of a gzip, tar or zip archive. It keeps the fields of DaemonSets, Nodes,
 // Pods, ControllerRevisions and Events that plans and reports need, and ignores all other objects. It skips logs and
-// side files, also damaged ones, and writes nothing to disk. Messages contain the name of the file. A name such as pods.json gives the kind
+// side files, and writes nothing to disk. Messages contain the name of the file. A name such as pods.json gives the kind
 // of objects that have none. A newer state of an object overwrites the older one, also in earlier results.
 //
 // After an error, callers must not plan with the incomplete Cluster, because the plan would create the missing pods again.
@@ -198,16 +198,14 @@ func (l *loader) visit(path string, entry fs.DirEntry, err error) error {
 	})
 }
 
-// readFound calls read for a file of a directory or an archive, unless it is unrelated. A damaged archive is needed if it has
-// added objects.
+// readFound calls read for a file of a directory or an archive, unless it is unrelated.
 func (l *loader) readFound(in input, read func() error) error {
 	if unrelatedPath.MatchString(in.path) {
 		return l.skip(in)
 	}
-	objects := len(l.cluster.known)
 	err := read()
 	switch role := in.roleByName(); {
-	case err == nil || l.stopped || len(l.cluster.known) > objects:
+	case err == nil || l.stopped:
 		return err
 	case role == sideFile && !errors.Is(err, errFiles) && !errors.Is(err, errUnpacked):
 		return l.skip(in)
@@ -230,35 +228,45 @@ func (l *loader) read(in input) error {
 	switch {
 	case hasMagic(head, 0, "\x1f\x8b"):
 		return l.readGzip(in)
-	case hasMagic(head, 0, "PK\x03\x04", "PK\x05\x06"):
-		return l.readZip(in)
+	case hasMagic(head, 0, "PK\x03\x04", emptyZip):
+		return l.stop(l.readZip(in, bytes.Clone(head)))
 	case isTar(head):
-		return l.readTar(in)
-	case err != nil && !errors.Is(err, io.EOF): // the readers of archives return it after their intact members
-		l.stopped = in.roleOf(head) == neededFile
-		return in.wrap(err)
+		return l.stop(l.readTar(in))
+	case err == nil || errors.Is(err, io.EOF):
+		return l.readOther(in, head)
+	case in.mayHaveObjects(head) || isCutTar(head):
+		return l.stop(in.wrap(err))
 	}
-	return l.readOther(in, head)
+	return in.wrap(err) // a compressed log
 }
 
-// readOther reads a file that is no archive, or one without members.
+// stop makes an error, which can be nil, end the input. Nobody knows what the lost part of a file held.
+func (l *loader) stop(err error) error {
+	l.stopped = err != nil
+	return err
+}
+
+// readOther reads a file that is no archive, or one without members that can be read.
 func (l *loader) readOther(in input, head []byte) error {
-	switch {
-	case !in.mayHaveObjects(head) || in.roleByName() == deferredFile && isEmptyTar(head):
+	switch isArchive := archiveName.MatchString(in.path); {
+	case !in.mayHaveObjects(head) || isArchive && !in.named && (isEmptyTar(head) || isOtherArchive(head)):
 		return l.skip(in)
+	case isArchive && isCutTar(head):
+		return in.wrap(io.ErrUnexpectedEOF)
 	case isBinary(head):
 		return in.wrap(errFormat)
 	}
 	return l.readPlain(in, in.roleOf(head))
 }
 
-// readPlain reads a text. If it is cut off, the role of its first bytes decides whether that stops the input.
+// readPlain reads a text. If it is too large, the role of its first bytes decides whether that stops the input.
 func (l *loader) readPlain(in input, headRole role) error {
 	text, err := in.content()
 	switch {
-	case err != nil:
-		l.stopped = headRole == neededFile
+	case errors.Is(err, errFileSize) && headRole != neededFile:
 		return in.wrap(err)
+	case err != nil:
+		return l.stop(in.wrap(err))
 	case !in.named && len(text) == 0:
 		return in.wrap(errEmpty)
 	case kitPath.MatchString(in.path):

@@ -94,9 +94,9 @@ const (
 // roleByName returns the role of a file whose content cannot be read.
 func (in input) roleByName() role {
 	switch kind := impliedBy(strings.TrimSuffix(in.path, ".gz")).kind; {
-	case in.named || kind != "" && kind != eventKind:
+	case in.named || kind != "" && kind != eventKind || archiveName.MatchString(in.path):
 		return neededFile
-	case dataName.MatchString(in.path) || archiveName.MatchString(in.path):
+	case dataName.MatchString(in.path):
 		return deferredFile
 	}
 	return sideFile
@@ -111,7 +111,7 @@ func (in input) mayHaveObjects(head []byte) bool {
 	case dataName.MatchString(in.path) && (bytes.Contains(head, []byte("apiVersion")) || bytes.Contains(head, []byte("metadata"))):
 		return true
 	}
-	return in.roleByName() == neededFile || archiveName.MatchString(in.path) || dumpStart.Match(head) && (!sideName.MatchString(in.path) || listItems.Match(head))
+	return in.roleByName() == neededFile || dumpStart.Match(head) && (!sideName.MatchString(in.path) || listItems.Match(head))
 }
 
 func (in input) isOtherResource() bool {
@@ -127,9 +127,9 @@ func (in input) roleOf(text []byte) role {
 		return neededFile
 	case nodeManifest.MatchString(in.path) && !in.top:
 		return ignoredFile
-	case in.roleByName() == neededFile && !isOtherData(text):
+	case in.roleByName() == neededFile && (archiveName.MatchString(in.path) || !isOtherData(text)):
 		return neededFile
-	case archiveName.MatchString(in.path) || isManifestOrCutList(text):
+	case isManifestOrCutList(text):
 		return deferredFile
 	case impliedBy(in.path).kind != "" || hasKind(text, anyKind):
 		return sideFile

@@ -19,8 +19,7 @@ func (l *loader) addOrDefer(in input, role role, found content) error {
 	fails := found.err != nil || len(found.invalid) > 0 && len(found.entries) == 0
 	switch {
 	case role == neededFile || errors.Is(found.err, errFiles) || errors.Is(found.err, errUnpacked):
-		l.stopped = found.err != nil
-		return l.cluster.add(found)
+		return l.stop(l.cluster.add(found))
 	case role == deferredFile:
 		l.deferred = append(l.deferred, deferredContent{input{name: in.name}, found})
 	case fails:

@@ -31,7 +31,6 @@ func loadForms(t *testing.T, files bundle, check func(c *dump.Cluster, err error
 }
 
 func TestSideFilesAreSkippedAndNamed(t *testing.T) {
-	logs := gzipped(t, bundle{"a.log": strings.Repeat("started\n", 500)}.tar(t))
 	for name, text := range map[string]string{
 		"run/events-of-ping.json": `{"items":[{"involvedObject":{"kind":"Pod","apiVersion":"v1"}}]}`,
 		"config/pod/p.json":       `{"metadata":{"name":"p","uid":"p","ownerReferences":[{"apiVersion":"apps/v1","kind":"DaemonSet","name":"agent"}]}}`,
@@ -42,9 +41,6 @@ func TestSideFilesAreSkippedAndNamed(t *testing.T) {
 		"etcd/nodes.json":         `{"members":[{"id":1}]}`,
 		"ansible/nodes.yaml":      "all:\n  hosts: [a]\n",
 		"copy/empty.tar":          string(make([]byte, 10240)),
-		"copy/nothing.tgz":        "",
-		"copy/cut.tar.gz":         logs[:len(logs)/2],
-		"copy/cut.zip":            bundle{"a.log": "started"}.zip(t)[:40],
 		"copy/xz.tar":             "\xfd7zXZ\x00",
 		"args/cni.yaml":           ownManifest,
 		"z/cni.yaml":              ownManifest,
@@ -96,6 +92,10 @@ func TestNeededFilesStayErrors(t *testing.T) {
 		"small.tgz":            cut(gzipped(t, bundle{"a.yaml": many(200)}.tar(t))),
 		"large.tgz":            cut(gzipped(t, bundle{"a.yaml": many(4000)}.tar(t))),
 		"cut.tar":              pods[:2000],
+		"nothing.tgz":          "",
+		"logs.tar.gz":          cut(gzipped(t, bundle{"a.log": strings.Repeat("started\n", 500)}.tar(t))),
+		"logs.zip":             bundle{"a.log": "started"}.zip(t)[:40],
+		"download.zip":         `{"error":"the link has expired"}`,
 		"inner.zip":            bundle{"pods.json": "{"}.zip(t),
 		"pod-manifests/p.yaml": livePod + "status: [\n",
 	} {
