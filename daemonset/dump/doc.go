@@ -14,10 +14,11 @@
 // # Side files
 //
 // A support bundle also has logs, manifests, empty archives and the files of other tools. Stored objects count in every folder, and take
-// precedence over a manifest of the same object. [Cluster.Notes] counts the skipped files. If a file cannot be read, its kind decides:
+// precedence over a manifest of the same object, in any order of the paths. [Cluster.Notes] counts the skipped files. If a file cannot be read, its kind decides:
 //
 //   - A file that the caller names is an error. So is a file with stored DaemonSets, Nodes, Pods or ControllerRevisions, or with a name
-//     such as pods.json. So is every damaged or cut-off archive, because objects can follow a log. Only a single compressed log is skipped.
+//     such as pods.json, unless it is the whole data of another program.
+//   - A damaged or cut-off archive is an error, because objects can follow a log. Only a single compressed log is skipped.
 //   - A manifest or another list is skipped if the input has a DaemonSet with a UID. Otherwise it is an error.
 //   - Any other file is skipped.
 //

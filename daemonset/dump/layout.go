@@ -2,7 +2,6 @@ package dump
 
 import (
 	"bytes"
-	"encoding/json"
 	"regexp"
 	"strings"
 
@@ -47,7 +46,6 @@ var (
 	kindOfList  = regexp.MustCompile(`kind"?: *"?\w*List\b`)
 	listItems   = regexp.MustCompile(`\n( {0,4}"items"|items):`)
 	auditStart  = regexp.MustCompile(`^\W*kind\W+Event(List)?\W+apiVersion\W+audit\.k8s\.io/`)
-	nestedKey   = regexp.MustCompile(`(?m)^[\w-]+:\n[ -]`)
 
 	// stateMark matches what a server stores, and no manifest has.
 	stateMark = regexp.MustCompile(`\b(uid|resourceVersion|nodeName)"?: *["']?\w|kind"?: *"?(Node|ControllerRevision)\b|(?m:^items:)`)
@@ -91,10 +89,16 @@ const (
 	neededFile               // an error stops the input
 )
 
+// isList reports whether the name of a file promises objects that plans need.
+func (in input) isList() bool {
+	kind := impliedBy(in.path).kind
+	return kind != "" && kind != eventKind
+}
+
 // roleByName returns the role of a file whose content cannot be read.
 func (in input) roleByName() role {
-	switch kind := impliedBy(strings.TrimSuffix(in.path, ".gz")).kind; {
-	case in.named || kind != "" && kind != eventKind || archiveName.MatchString(in.path):
+	switch {
+	case in.named || in.isList() || archiveName.MatchString(in.path):
 		return neededFile
 	case dataName.MatchString(in.path):
 		return deferredFile
@@ -127,7 +131,9 @@ func (in input) roleOf(text []byte) role {
 		return neededFile
 	case nodeManifest.MatchString(in.path) && !in.top:
 		return ignoredFile
-	case in.roleByName() == neededFile && (archiveName.MatchString(in.path) || !isOtherData(text)):
+	case in.isList() && isForeign(text):
+		return ignoredFile
+	case in.roleByName() == neededFile:
 		return neededFile
 	case isManifestOrCutList(text):
 		return deferredFile
@@ -146,11 +152,6 @@ func (in input) isLookalike(text []byte) bool {
 	has := func(word string) bool { return bytes.Contains(text, []byte(word)) }
 	return strings.Contains(in.path, "/templates/") && has("{{") && !has("# Source: ") && !has("resourceVersion") ||
 		auditStart.Match(text[:min(len(text), maxMatched)]) || has(`"SANDBOX_READY"`) && !has("apiVersion")
-}
-
-// isOtherData recognizes whole data without objects, because other tools also have a nodes.json or a pods.yaml.
-func isOtherData(text []byte) bool {
-	return !bytes.Contains(text, []byte("metadata")) && !bytes.Contains(text, []byte("apiVersion")) && (json.Valid(text) || nestedKey.Match(text))
 }
 
 // isManifestOrCutList also recognizes a list of kubectl without its last lines, in which objects of any kind can be missing.

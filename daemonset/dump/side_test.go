@@ -39,6 +39,21 @@ func TestSideFilesAreSkippedAndNamed(t *testing.T) {
 		"x/settings.json":         "{not json",
 		"x/binary.yaml":           "metadata\x00" + strings.Repeat("\x01", 200),
 		"etcd/nodes.json":         `{"members":[{"id":1}]}`,
+		"a/nodes.json":            `[{"host":"b0","metadata_dir":"/var"}]`,
+		"b/nodes.json":            `[{"metadata":{"name":"b0"},"role":"leader","status":"up"}]`,
+		"c/nodes.json":            `{"apiVersion":"v1","nodes":[{"metadata":{"name":"b0"}}]}`,
+		"d/nodes.json":            `{"kind":"compute#nodeList","metadata":{"page":1},"items":[{"kind":"node","id":1}]}`,
+		"e/nodes.json":            "\ufeff[\"b0\", \"metadata\"]\r\n",
+		"f/nodes.json":            asUTF16(`{"b0":{"apiVersion":2}}`, "\xff\xfe"),
+		"a/pods.json":             "{\"Id\":\"1\",\"metadata\":{}}\n{\"Id\":\"2\"}\n",
+		"b/pods.json":             `{"metadata":{"count":1},"data":[{"id":1}]}`,
+		"a/pods.yaml":             "- name: a\n  metadata: {rack: 1}\n",
+		"b/pods.yaml":             "whale: 3\norca: 5\n",
+		"a/daemonsets.json":       `{"apiVersion":"2.1","items":[{"id":1}]}`,
+		"c/pods.json":             "{}",
+		"d/pods.json":             `{"kind":"Whales","items":[]}`,
+		"e/pods.json":             `{"items":{"a":1}}`,
+		"a/events.json":           `[{"type":"login","metadata":{"user":"a"}}]`,
 		"ansible/nodes.yaml":      "all:\n  hosts: [a]\n",
 		"copy/empty.tar":          string(make([]byte, 10240)),
 		"copy/xz.tar":             "\xfd7zXZ\x00",
@@ -83,6 +98,9 @@ func TestNeededFilesStayErrors(t *testing.T) {
 		"x/pods.json":          "garbage",
 		"x/nodes.json":         `{"apiVers`,
 		"x/pods.yaml":          "NAME  READY\na  1/1\n",
+		"b/pods.yaml":          "apiVersion: v1\nitems:\n- apiVers",
+		"c/pods.yaml":          "items:\n- metadata:\n    name: [",
+		"a/nodes.json":         `[{"host":"b0"},{"ho`,
 		"more.yaml":            "apiVersion: v1\nitems:\n" + item(livePod),
 		"more.json":            `{"kind":"PodList","apiVersion":"v1","metadata":{"resourceVersion":"7"},"items":[{"me`,
 		"workers.yaml":         "apiVersion: v1\nkind: Node\nmetadata: {name: b\n",
@@ -103,6 +121,25 @@ func TestNeededFilesStayErrors(t *testing.T) {
 			loadForms(t, bundle{"k8s/state.yaml": liveDaemonSet, name: text}, func(_ *dump.Cluster, err error) {
 				require.ErrorContains(t, err, name)
 			})
+		})
+	}
+}
+
+func TestObjectsWithoutKindAreNotForeign(t *testing.T) {
+	for _, text := range []string{
+		`[{"id":"a","metadata":{"name":"a"},"status":{}}]`, `{"total":1,"items":[{"metadata":{"name":"a"},"spec":{}}]}`, "metadata: {name: a}\nspec: {}\n",
+	} {
+		loadForms(t, bundle{"state.yaml": liveDaemonSet, "nodes.yaml": text}, func(c *dump.Cluster, err error) {
+			require.NoError(t, err)
+			assert.Len(t, c.Nodes(), 1, text)
+		})
+	}
+}
+
+func TestCutHeadersAndMessagesAreNotForeign(t *testing.T) {
+	for _, text := range []string{"apiVersion:", "apiVersion: v\n", "items:\n", "- metadata:\n    labels:\n", "rpc failed: code = Unavailable\n", "error: no route\n"} {
+		loadForms(t, bundle{"state.yaml": liveDaemonSet, "pods.yaml": text}, func(c *dump.Cluster, err error) {
+			assert.True(t, err != nil || c.Skipped() == 0, text)
 		})
 	}
 }
