@@ -3,6 +3,10 @@ package yamltext
 import (
 	"bytes"
 	"encoding/binary"
+	"encoding/json"
+	"regexp"
+	"slices"
+	"strconv"
 	"unicode/utf16"
 )
 
@@ -22,6 +26,28 @@ func Normalize(file []byte) []byte {
 		}
 	}
 	return file
+}
+
+// jsonString matches a JSON string, and the colon after it.
+var jsonString = regexp.MustCompile(`("(?:[^"\\\n]|\\.)*")(?:(\s*)(:))?`)
+
+// FromJSON rewrites the forms of JSON that the YAML packages refuse, such as \/, surrogate pairs and tabs. All lines keep their
+// numbers. A text that is valid YAML stays as it is.
+func FromJSON(text []byte) []byte {
+	if _, err := parse(text); err == nil {
+		return text
+	}
+	if json.Valid(text) {
+		text = bytes.ReplaceAll(text, []byte("\t"), []byte(" "))
+	}
+	return jsonString.ReplaceAllFunc(text, func(match []byte) []byte {
+		var value string
+		parts := jsonString.FindSubmatch(match)
+		if json.Unmarshal(parts[1], &value) != nil {
+			return match
+		}
+		return slices.Concat([]byte(strconv.Quote(value)), parts[3], parts[2])
+	})
 }
 
 func fromUTF16(text []byte, order binary.ByteOrder) []byte {

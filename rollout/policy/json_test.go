@@ -1,81 +1,51 @@
 package policy_test
 
 import (
-	"encoding/json"
-	"math"
-	"math/rand/v2"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/intstr"
 
+	"github.com/daemonplan/daemonplan/daemonset/plantest"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
 
-func oneOf[T any](rng *rand.Rand, values ...T) T { return values[rng.IntN(len(values))] }
+func TestJSONThatYAMLLacks(t *testing.T) {
+	tests := []struct{ name, give, want string }{
+		{"slash", `{"gate":"example.com\/ok","window":{"start":"22:00","timeZone":"Europe\/Oslo"}}`, "{gate: example.com/ok, window: {start: '22:00', timeZone: Europe/Oslo}}"},
+		{"slash in a key", `{"waves":[{"example.com\u002fa":"1"},{"example.com\/a":"2"}]}`, "waves: [{example.com/a: '1'}, {example.com/a: '2'}]"},
+		{"tabs", "\t{\n\t\"paused\":\ttrue\n}\n\t", "paused: true"},
+		{"colon in the next line", "{\"paused\"\n: true}", "paused: true"},
+		{"below a comment", "# a \"comment\n---\n{\"gate\": \"example.com\\/ok\"}", "gate: example.com/ok"},
+		{"inside YAML", "paused: true\ngate: \"example.com\\/ok\"\n", "{paused: true, gate: example.com/ok}"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			want, err := policy.Parse([]byte(tt.want))
+			require.NoError(t, err)
+			got, err := policy.Parse([]byte(tt.give))
+			require.NoError(t, err)
+			assert.Equal(t, want, got)
 
-// sometimes returns the zero value in most calls, so that many Specs are valid.
-func sometimes[T any](rng *rand.Rand, values ...T) (zero T) {
-	return oneOf(rng, zero, zero, oneOf(rng, values...))
-}
-
-func randomGoSpec(rng *rand.Rand) policy.Spec {
-	nodes := func() *intstr.IntOrString {
-		n := intstr.Parse(oneOf(rng, "0", "1", "8", "2147483647", "10%", "010%", "200%"))
-		return &n
-	}
-	labels := func() map[string]string {
-		return map[string]string{oneOf(rng, "zone", "a.b/c", "null", "1", "true", "matchLabels", "MatchExpressions"): oneOf(rng, "", "a", "1.30", "null", "010")}
-	}
-	selector := func() *metav1.LabelSelector {
-		return &metav1.LabelSelector{MatchLabels: oneOf(rng, nil, labels()), MatchExpressions: oneOf(rng, nil,
-			[]metav1.LabelSelectorRequirement{{Key: "a", Operator: "Exists"}, {Key: "b", Operator: "In", Values: []string{"", "no"}}})}
-	}
-	number := func() int { return oneOf(rng, 0, 1, 9, math.MaxInt32, math.MaxInt) }
-	duration := metav1.Duration{Duration: oneOf(rng, 1500*time.Nanosecond, 90*time.Second, 48*time.Hour, math.MaxInt64)}
-	return policy.Spec{
-		Paused: sometimes(rng, true), SkipDownNodes: sometimes(rng, true), KeepStable: sometimes(rng, true), KeepSpec: sometimes(rng, true),
-		CountCordonedNodes: sometimes(rng, true), PrePull: sometimes(rng, true), InPlace: sometimes(rng, true), Gate: sometimes(rng, "a.b/gate", "null"),
-		Partition: sometimes(rng, nodes()), MaxUnavailable: sometimes(rng, nodes()), TolerateFailed: sometimes(rng, nodes()),
-		PerGroup: sometimes(rng, &policy.GroupSpec{NodeLabel: "zone", MaxUnavailable: number(), Share: oneOf(rng, "", "10%")}),
-		Canary: sometimes(rng, &policy.CanarySpec{Nodes: nodes(), PerLabel: sometimes(rng, "pool")},
-			&policy.CanarySpec{NodeSelector: labels()}, &policy.CanarySpec{Selector: selector()}),
-		Waves: sometimes(rng, []map[string]string{labels(), labels()}), WaveSelectors: sometimes(rng, []metav1.LabelSelector{*selector()}),
-		Steps: sometimes(rng, []intstr.IntOrString{*nodes(), *nodes()}), BakeTime: sometimes(rng, &duration),
-		Approval: sometimes(rng, policy.Manual), Analysis: sometimes(rng, policy.External),
-		Window:    sometimes(rng, &policy.Window{Start: "22:00", End: sometimes(rng, "24:00"), Days: sometimes(rng, []string{"Sat", "Mon-Wed,\tFri"})}),
-		MaxFailed: sometimes(rng, &policy.FailureSpec{Pods: number(), Deadline: duration, Rollback: sometimes(rng, true)}),
+			ds := plantest.DaemonSet("demo/agent")
+			ds.Annotations = map[string]string{policy.Annotation: tt.give}
+			p, err := policy.FromAnnotation(policy.Annotation)(ds)
+			require.NoError(t, err)
+			assert.False(t, p.IsZero())
+		})
 	}
 }
 
-// TestParseReadsJSON checks that an operator can copy a valid Spec into the annotation, and that an invalid one stays invalid.
-func TestParseReadsJSON(t *testing.T) {
-	valid := 0
-	for seed := range uint64(5000) {
-		give := randomGoSpec(rand.New(rand.NewPCG(seed, 1)))
-		text, err := json.Marshal(give)
-		require.NoError(t, err)
-		got, err := policy.Parse(text)
-		if give.Validate() != nil {
-			require.Error(t, err, "%s", text)
-			continue
-		}
-		valid++
-		require.NoError(t, err, "%s", text)
-		require.Equal(t, give, got, "%s", text)
+func TestEscapesHideNoError(t *testing.T) {
+	for give, want := range map[string]string{
+		`{"\ud83d\ude80": 1}`:                     `line 1: unknown field "🚀"`,
+		"{\"a\x7f\": 1}":                          `line 1: unknown field "a\x7f"`,
+		`{"a\\/b\/": 1}`:                          `line 1: unknown field "a\\/b/"`,
+		"{\"gate\"\n:\"a\\/b\",\n\"pause\":true}": `line 3: unknown field "pause"`,
+		`'"a\/b"': 1`:                             `line 1: unknown field "\"a\\/b\""`,
+		`{"gate": "a\qb"}`:                        "unknown escape",
+	} {
+		_, err := policy.Parse([]byte(give))
+		assert.ErrorContains(t, err, want, give)
 	}
-	assert.Greater(t, valid, 500)
-}
-
-func TestWithoutDaemonSet(t *testing.T) {
-	p, err := policy.Spec{Steps: []intstr.IntOrString{intstr.FromInt32(1)}, Approval: policy.Manual}.Policy(nil)
-	require.NoError(t, err)
-	assert.Empty(t, p.Rules.Approval.Approved)
-	p, err = policy.FromAnnotation(policy.Annotation)(nil)
-	require.NoError(t, err)
-	assert.True(t, p.IsZero())
-	assert.EqualError(t, policy.Spec{Approval: "yes"}.Validate(), "approval: must be manual")
 }

@@ -52,7 +52,7 @@ func (s *Spec) read(data []byte, ds *appsv1.DaemonSet) (rollout.Policy, error) {
 		return rollout.Policy{}, fmt.Errorf("the text is longer than %d KiB; shorten it", maxBytes>>10)
 	}
 	data = yamltext.Normalize(data)
-	root, err := yamltext.Parse(data, 1, yamltext.Limits{Depth: maxDepth, AliasBytes: maxBytes})
+	root, err := yamltext.Parse(yamltext.FromJSON(data), 1, yamltext.Limits{Depth: maxDepth, AliasBytes: maxBytes})
 	if err != nil {
 		return rollout.Policy{}, withHint(err, string(data))
 	}
