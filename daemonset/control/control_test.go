@@ -145,6 +145,7 @@ func TestDecisions(t *testing.T) {
 		{"resume again", control.Resume, nil, want{message: "no pause"}},
 		{"resume with stock", control.Resume, []edit{stock, paused}, want{patch: `paused":null`, warning: "no effect"}},
 		{"resume a policy", control.Resume, []edit{withPolicy("partition: 1 # db\npaused: true")}, want{patch: `"partition: 1 # db\n"`, warning: "manifest"}},
+		{"resume JSON", control.Resume, []edit{withPolicy(`{"gate":"a.io\/b","paused":true}`)}, want{patch: `a.io/b`, warning: "manifest"}},
 		{"resume with an alias", control.Resume, []edit{withPolicy("paused: &a true\nskipDownNodes: *a")}, want{err: "cannot remove"}},
 		{"abort after two revisions", control.Abort, nil, want{patch: "agent:v1"}},
 		{"abort with unknown fields", control.Abort, []edit{future, ours, withPolicy("keepStable: true")}, want{patch: `"future":9007199254740993`}},

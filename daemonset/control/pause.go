@@ -7,6 +7,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/internal/yamltext"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
 
@@ -75,7 +76,7 @@ func (c *Change) endPause() error {
 // withoutPaused returns nil if it does not find the field.
 func withoutPaused(text string) []byte {
 	var document yaml.Node
-	if yaml.Unmarshal([]byte(text), &document) != nil || len(document.Content) == 0 {
+	if yaml.Unmarshal(yamltext.FromJSON([]byte(text)), &document) != nil || len(document.Content) == 0 {
 		return nil
 	}
 	root := document.Content[0]
