@@ -214,6 +214,9 @@ func suggest(key string, t reflect.Type) string {
 	if slices.Contains(fieldNames(reflect.TypeFor[Spec]()), key) {
 		return "it belongs at the top level"
 	}
+	if t == reflect.TypeFor[Spec]() && strings.EqualFold(key, "timeZone") {
+		return "it belongs in window"
+	}
 	names := fieldNames(t)
 	similar := slices.DeleteFunc(slices.Clone(names), func(name string) bool {
 		return !strings.EqualFold(name[:min(4, len(name))], key[:min(4, len(key))])
@@ -233,6 +236,8 @@ func formOf(t reflect.Type) string {
 		return "a list, each item " + formOf(t.Elem())
 	case t.Kind() == reflect.Map:
 		return "labels such as {zone: a}"
+	case t == reflect.TypeFor[Window]():
+		return `fields such as {start: "22:00", end: "04:00", timeZone: Europe/Berlin}`
 	case t == reflect.TypeFor[Spec]():
 		return "the word production, or fields such as paused: true"
 	}

@@ -2,6 +2,7 @@ package policy
 
 import (
 	"errors"
+	"regexp"
 	"strings"
 	"time"
 
@@ -70,7 +71,7 @@ func (b *builder) days(list []string) (days [7]bool) {
 		}
 		first, last := weekday(from), weekday(to)
 		if first < 0 || last < 0 || isRange && first == last { // Mon-Mon can mean a day or a week
-			b.check(false, "days", "%.40q is not a day or range such as Sat, Saturday or Mon-Fri", text)
+			b.check(false, "days", "%.40q is not a day or range such as Sat, Saturday or Mon-Fri%s", text, zoneHint(text))
 			break
 		}
 		for i := range (last-first+7)%7 + 1 {
@@ -99,8 +100,19 @@ func (b *builder) clock(field, text string) int {
 		return 0
 	}
 	t, err := time.Parse("15:04", text)
-	b.check(err == nil, field, "%.40q is not a time such as 22:00", text)
+	b.check(err == nil, field, "%.40q is not a time such as 22:00%s", text, zoneHint(text))
 	return minuteOf(t)
+}
+
+// withoutZone matches the ways to write only a time of day, or only days.
+var withoutZone = regexp.MustCompile(`(?i)^([\d\s:.]*([ap]\.?m\.?|h\d*)?|[a-z-]*)$`)
+
+// zoneHint returns advice for a text that can contain a time zone. If users only delete the zone, the window is in UTC.
+func zoneHint(text string) string {
+	if withoutZone.MatchString(strings.TrimSpace(text)) {
+		return ""
+	}
+	return "; a time zone belongs in window.timeZone, such as Europe/Berlin, or else the window is in UTC"
 }
 
 func (s *schedule) isOpen(t time.Time) bool {
