@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -110,9 +111,11 @@ func (s *simulation) applyChange(daemonSets, manifests []dump.DaemonSet) error {
 		return nil
 	}
 	var containers []string
+	var invalid error // of a DaemonSet whose containers are unknown
 	for i := range daemonSets {
 		current := daemonSets[i].Objects.DaemonSet
 		if daemonSets[i].Err != nil {
+			invalid = daemonSets[i].Err
 			continue
 		}
 		if changed := find(manifests, nameOf(daemonSets[i])); changed.Name != "" {
@@ -129,8 +132,8 @@ func (s *simulation) applyChange(daemonSets, manifests []dump.DaemonSet) error {
 	slices.Sort(containers)
 	for _, to := range s.images {
 		if !slices.Contains(containers, to.container) {
-			return fmt.Errorf("%s %s=%s: no container has the name %q; the names are %s",
-				s.spell("image"), to.container, to.image, to.container, strings.Join(slices.Compact(containers), ", "))
+			return cmp.Or(invalid, fmt.Errorf("%s %s=%s: no container has the name %q; the names are %s",
+				s.spell("image"), to.container, to.image, to.container, strings.Join(slices.Compact(containers), ", ")))
 		}
 	}
 	return nil
