@@ -10,11 +10,12 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/daemonplan/daemonplan/internal/yamltext"
 )
 
-// The limits of one call of Read or ReadPath.
+// The limits of one path or stream.
 const (
 	maxFileSize = 1 << 30  // of a file that must fit into memory
 	maxUnpacked = 32 << 30 // includes skipped files
@@ -34,24 +35,37 @@ var (
 	errEmpty    = errors.New("is empty; it may be cut off")
 )
 
-// Load reads the files, directories and archives at the paths. See Cluster.ReadPath.
+// Load reads the files, directories and archives at the paths. See Cluster.ReadPaths.
 func Load(paths ...string) (*Cluster, error) {
 	c := &Cluster{}
-	for _, path := range paths {
-		if err := c.ReadPath(path); err != nil {
-			return nil, err
-		}
+	if errs := c.ReadPaths(nil, paths...); len(errs) > 0 {
+		return nil, errs[0]
 	}
 	return c, nil
 }
 
 // ReadPath is Read for a file, or for all files below a directory. There it follows links to files, but not to directories.
-func (c *Cluster) ReadPath(path string) error {
-	l := &loader{cluster: c, root: filepath.Clean(path)}
+func (c *Cluster) ReadPath(path string) error { return cmp.Or(c.ReadPaths(nil, path)...) }
+
+// ReadPaths is ReadPath for several paths, with the same result in any order. The path "-" stands for stdin, unless that
+// is nil. It returns one error for each path that cannot be read.
+func (c *Cluster) ReadPaths(stdin io.Reader, paths ...string) (errs []error) {
+	var loaders []*loader
+	for _, path := range slices.Sorted(slices.Values(paths)) { // among equally new copies of an object, the first one counts
+		l := &loader{cluster: c, root: filepath.Clean(path)}
+		if loaders = append(loaders, l); path == "-" && stdin != nil {
+			errs = append(errs, l.readStream("standard input", stdin))
+		} else {
+			errs = append(errs, l.readPath(path))
+		}
+	}
+	return c.finish(loaders, errs...)
+}
+
+func (l *loader) readPath(path string) error {
 	if info, err := os.Stat(path); err == nil && info.IsDir() {
-		before := c.storedDaemonSets()
-		err := l.finish(filepath.WalkDir(path+string(filepath.Separator), l.visit)) // with the separator, the path can be a link
-		if c.storedDaemonSets() == before {                                         // in a bundle, a Chart.yaml is a side file
+		err := filepath.WalkDir(path+string(filepath.Separator), l.visit) // with the separator, the path can be a link
+		if !l.hasState {                                                  // in a bundle, a Chart.yaml is a side file
 			return cmp.Or(checkRendered(path), err)
 		}
 		return err
@@ -61,7 +75,7 @@ func (c *Cluster) ReadPath(path string) error {
 		return err
 	}
 	defer file.Close()
-	return l.finish(l.read(input{name: path, path: fullPath(path), named: true}.from(file)))
+	return l.read(input{name: path, path: fullPath(path), named: true}.from(file))
 }
 
 // checkRendered returns an error for a directory whose files a tool changes before they reach a cluster.
@@ -82,8 +96,13 @@ func checkRendered(dir string) error {
 // After an error, callers must not plan with the incomplete Cluster, because the plan would create the missing pods again.
 // If only one object is invalid, DaemonSet.Err reports it for each DaemonSet whose plan needs the object.
 func (c *Cluster) Read(file string, r io.Reader) error {
-	l := &loader{cluster: c, root: file}
-	return l.finish(l.read(input{name: file, path: "/" + filepath.ToSlash(file), named: true}.from(r)))
+	l := &loader{cluster: c}
+	return cmp.Or(c.finish([]*loader{l}, l.readStream(file, r))...)
+}
+
+func (l *loader) readStream(name string, r io.Reader) error {
+	l.root = name
+	return l.read(input{name: name, path: "/" + filepath.ToSlash(name), named: true}.from(r))
 }
 
 // input is a file, a stream or a member of an archive.
@@ -171,6 +190,7 @@ type loader struct {
 	inflated int64 // bytes from gzip
 	deferred []deferredContent
 	stopped  bool // a needed file has an error
+	hasState bool // the path has a DaemonSet that comes from a server
 }
 
 // visit reads an entry of a directory.

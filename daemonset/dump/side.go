@@ -5,7 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
 )
 
 // deferredContent is a file that counts only if the input does not show the state of a cluster without it.
@@ -16,6 +19,7 @@ type deferredContent struct {
 
 // addOrDefer handles the result for a file that was found in a directory or an archive. It returns the errors that stop the input.
 func (l *loader) addOrDefer(in input, role role, found content) error {
+	l.hasState = l.hasState || slices.ContainsFunc(found.entries, (*entry).isStoredDaemonSet)
 	fails := found.err != nil || len(found.invalid) > 0 && len(found.entries) == 0
 	switch {
 	case role == neededFile || errors.Is(found.err, errFiles) || errors.Is(found.err, errUnpacked):
@@ -30,31 +34,33 @@ func (l *loader) addOrDefer(in input, role role, found content) error {
 	return nil
 }
 
-// finish decides about the deferred files. Beside the state of a cluster, those with an error are side files.
-func (l *loader) finish(err error) error {
-	isState := l.cluster.storedDaemonSets() > 0
-	var first error
-	for _, d := range l.deferred {
-		for _, e := range d.found.entries {
-			e.isManifest = true
-		}
-		if isState && (d.found.err != nil || len(d.found.invalid) > 0) {
-			l.skipUnreadable(d.in)
-		} else {
-			first = cmp.Or(first, l.cluster.add(d.found))
+// finish decides about the deferred files of all paths. Beside the state of a cluster, those with an error are side files.
+// It returns the errors of paths that have stopped, which can hold that state, or else the first error of each loader.
+func (c *Cluster) finish(loaders []*loader, stops ...error) []error {
+	if errs := slices.DeleteFunc(stops, isNil); len(errs) > 0 {
+		return errs
+	}
+	errs := make([]error, len(loaders))
+	isState := slices.ContainsFunc(c.daemonSets, func(ds *appsv1.DaemonSet) bool { return ds.UID != "" })
+	for i, l := range loaders {
+		for _, d := range l.deferred {
+			for _, e := range d.found.entries {
+				e.isManifest = true
+			}
+			if isState && (d.found.err != nil || len(d.found.invalid) > 0) {
+				l.skipUnreadable(d.in)
+			} else {
+				errs[i] = cmp.Or(errs[i], c.add(d.found))
+			}
 		}
 	}
-	return cmp.Or(first, err)
+	return slices.DeleteFunc(errs, isNil)
 }
 
-// storedDaemonSets counts the DaemonSets that come from a server.
-func (c *Cluster) storedDaemonSets() (n int) {
-	for _, ds := range c.daemonSets {
-		if ds.UID != "" {
-			n++
-		}
-	}
-	return n
+func isNil(err error) bool { return err == nil }
+
+func (e *entry) isStoredDaemonSet() bool {
+	return e.id.kind == daemonSetKind && e.object.GetUID() != ""
 }
 
 // skip counts a file that has no objects. It is named if it could have had some.

@@ -118,12 +118,13 @@ func TestTimeOfTheDump(t *testing.T) {
 		assert.Equal(t, at("2020-03-10T11:59:00Z"), at("dump"), name)
 		assert.NotEqual(t, at(noon), at("dump"), name)
 	}
-	file := write(t, "a.jsonl", dumpOf("2020")+healthyDaemonSet+"\n"+dumpOf("2021"))[0]
+	const timeless = "[" + healthyDaemonSet + "," + healthyNode + "]"
+	file := write(t, "a.jsonl", dumpOf("2020")+timeless+"\n"+dumpOf("2021"))[0]
 	got := dsplan("", "status", "-f", file, "-now", "dump", "-ojson")
 	assert.Regexp(t, `^.*2020-03-10T11:59:00Z.*\n.*2021-03-10T11:59:00Z.*\n$`, got.out)
 	assert.Contains(t, got.err, "found no time in "+file+": document 2")
 	assert.Equal(t, outcome{status: 1, err: "dsplan: -now dump: found no time in standard input; give a time, such as -now 2006-01-02T15:04:05Z\n"},
-		dsplan(healthyDaemonSet, "plan", "-f", "-", "-now", "dump"))
+		dsplan(timeless, "plan", "-f", "-", "-now", "dump"))
 }
 
 func TestYAMLEqualsJSON(t *testing.T) {

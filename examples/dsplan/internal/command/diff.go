@@ -142,6 +142,7 @@ func (r *run) compare(c comparison, maxNames int) {
 		r.printJSON(diffJSON{DaemonSet: c.name, Counts: []diff.Count{}, Error: shorten(err)})
 	case err != nil:
 		r.printText(c.name, "error: "+shorten(err)+"\n")
+	case r.lacksTime():
 	case r.output == jsonOutput:
 		r.printJSON(diffJSON{DaemonSet: c.name, Counts: append([]diff.Count{}, report.Counts()...), Report: &report, Fit: fit, Assumed: c.assumed})
 	default:

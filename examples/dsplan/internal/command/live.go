@@ -68,10 +68,14 @@ func (r *run) readLive(namespaces []string) *dump.Cluster {
 
 // readBoth reads both sides of a comparison. From a Source, it reads only the namespaces that the file needs.
 func (r *run) readBoth(with string) (before, after *dump.Cluster) {
-	if r.source.Read == nil {
-		return r.read(r.files...), r.read(with)
+	if after = r.read(with); after != nil && len(after.DaemonSets()) == 0 && after.Err() != nil { // the DaemonSet can be the invalid object
+		r.report(after.Err())
+		after = nil
 	}
-	if after = r.read(with); after == nil {
+	switch {
+	case r.source.Read == nil:
+		return r.read(r.files...), after
+	case after == nil:
 		return nil, nil
 	}
 	manifests, _ := after.Manifests(&dump.Cluster{}, r.source.Namespace)

@@ -78,14 +78,13 @@ func (r *run) planLines(file string, v view) {
 			name := fmt.Sprintf("%s: document %d", file, number)
 			r.addNotes(snapshot)
 			r.printNotes()
+			r.useTimeOf(snapshot, name)
 			selected := r.selected(snapshot)
 			switch {
 			case len(selected) == 0 && r.daemonSet+r.namespace == "" && snapshot.Err() == nil:
 				empty++
 			case len(selected) == 0:
 				r.reportEmpty(snapshot, name)
-			case !r.useTimeOf(snapshot, name):
-				continue
 			case isIncomplete(snapshot, selected):
 				incomplete++
 			}
@@ -121,6 +120,7 @@ func (r *run) planEach(daemonSets []dump.DaemonSet, origin string, v view) {
 			r.exit = exitFailed
 		}
 		switch note := r.policyWarnings(p.name, ds.Objects); {
+		case p.err == nil && r.lacksTime():
 		case r.output == jsonOutput:
 			r.printJSON(v.json(p))
 		case p.err != nil:

@@ -7,6 +7,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/daemonplan/daemonplan/daemonset/dump"
 )
@@ -18,50 +19,20 @@ func (r *run) read(files ...string) *dump.Cluster {
 		return r.readLive(nil)
 	}
 	snapshot := &dump.Cluster{}
-	failed, errs := r.readAll(snapshot, files)
-	if slices.ContainsFunc(failed, isDirectory) && len(failed) < len(files) && !slices.ContainsFunc(files, isStream) {
-		// A later path can show that the errors are in side files.
-		others := slices.DeleteFunc(slices.Clone(files), func(file string) bool { return slices.Contains(failed, file) })
-		snapshot = &dump.Cluster{}
-		_, errs = r.readAll(snapshot, append(others, failed...))
-	}
+	r.show("reading " + describeFiles(files))
+	errs := snapshot.ReadPaths(r.in, files...)
+	r.progress.clear()
 	for _, err := range errs {
 		r.report(err)
 	}
 	r.addNotes(snapshot)
-	if len(errs) > 0 || slices.Equal(files, r.singleFiles()) && !r.useTimeOf(snapshot, describeFiles(files)) {
+	if len(errs) > 0 {
 		return nil
 	}
+	if slices.Equal(files, r.singleFiles()) {
+		r.useTimeOf(snapshot, describeFiles(files))
+	}
 	return snapshot
-}
-
-func (r *run) readAll(snapshot *dump.Cluster, files []string) (failed []string, errs []error) {
-	for _, file := range files {
-		if err := r.readInto(snapshot, file); err != nil {
-			failed, errs = append(failed, file), append(errs, err)
-		}
-	}
-	return failed, errs
-}
-
-func isDirectory(path string) bool {
-	info, err := os.Stat(path)
-	return err == nil && info.IsDir()
-}
-
-// isStream reports whether a path cannot be read twice.
-func isStream(path string) bool {
-	info, err := os.Stat(path)
-	return path == standardInput || err == nil && !info.IsDir() && !info.Mode().IsRegular()
-}
-
-func (r *run) readInto(s *dump.Cluster, path string) error {
-	r.show("reading " + displayName(path))
-	defer r.progress.clear()
-	if path == standardInput {
-		return s.Read(displayName(path), r.in)
-	}
-	return s.ReadPath(path)
 }
 
 func (r *run) addNotes(s *dump.Cluster) {
@@ -70,15 +41,25 @@ func (r *run) addNotes(s *dump.Cluster) {
 	}
 }
 
-// useTimeOf sets the planning time for "-now dump". It reports a snapshot without a time, and then returns false.
-func (r *run) useTimeOf(s *dump.Cluster, name string) bool {
-	if !r.nowFromDump {
-		return true
+// useTimeOf sets the planning time for "-now dump".
+func (r *run) useTimeOf(s *dump.Cluster, name string) {
+	switch r.reportNoTime = nil; {
+	case !r.nowFromDump:
+	case s.Time().IsZero():
+		r.reportNoTime = sync.OnceFunc(func() {
+			r.report(fmt.Errorf("-now dump: found no time in %s; give a time, such as -now 2006-01-02T15:04:05Z", name))
+		})
+	default:
+		r.now = s.Time()
 	}
-	if r.now = s.Time().UTC(); r.now.IsZero() {
-		r.report(fmt.Errorf("-now dump: found no time in %s; give a time, such as -now 2006-01-02T15:04:05Z", name))
+}
+
+// lacksTime reports the error if "-now dump" has found no time. Commands ask last, because a time helps against no other error.
+func (r *run) lacksTime() bool {
+	if r.reportNoTime != nil {
+		r.reportNoTime()
 	}
-	return !r.now.IsZero()
+	return r.reportNoTime != nil
 }
 
 // open calls read with the content of a file or of the standard input.

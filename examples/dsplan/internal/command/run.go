@@ -26,6 +26,7 @@ type run struct {
 
 	outWidth, errWidth int      // of the terminals; zero for a file or a pipe
 	notes              []string // about the input; they wait for check, which can put them into one line
+	reportNoTime       func()   // nil unless "-now dump" has found no time
 }
 
 func newRun(s Streams, now func() time.Time) *run {

@@ -46,6 +46,9 @@ func runSimulate(r *run, args []string) error {
 	}
 	if err := s.applyChange(daemonSets, manifests); err != nil {
 		r.report(err)
+		for _, ds := range daemonSets {
+			s.printError(ds, cmp.Or(ds.Err, err))
+		}
 		return nil
 	}
 	s.simulateAll(daemonSets)
@@ -81,6 +84,13 @@ type simulationJSON struct {
 	Capacity simulate.Capacity `json:"capacity,omitzero"`
 }
 
+// printError prints the object of a DaemonSet without a result, if the output is for programs.
+func (s *simulation) printError(ds dump.DaemonSet, err error) {
+	if s.output == jsonOutput {
+		s.printJSON(map[string]string{"daemonSet": nameOf(ds), "error": shorten(err)})
+	}
+}
+
 func (s *simulation) simulate(ctx context.Context, ds dump.DaemonSet) {
 	name, err := nameOf(ds), ds.Err
 	var result simulate.Result
@@ -88,18 +98,26 @@ func (s *simulation) simulate(ctx context.Context, ds dump.DaemonSet) {
 		err = s.requireNodes(ds)
 	}
 	if err == nil {
+		if s.lacksTime() {
+			return
+		}
 		s.show("simulating " + name)
 		result, err = simulate.Run(ctx, daemonset.Snapshot{Objects: ds.Objects, Now: s.now}, s.options)
 	}
-	if errors.Is(err, errNoNodes) && s.output == textOutput {
+	switch {
+	case err == nil:
+		s.printResult(ds, result)
+	case errors.Is(err, errNoNodes) && s.output == textOutput:
 		s.exit = exitFailed
 		s.printText(name, "error: "+err.Error()+"\n")
-		return
-	}
-	if err != nil {
+	default:
 		s.report(fmt.Errorf("%s: %w", name, err))
-		return
+		s.printError(ds, err)
 	}
+}
+
+func (s *simulation) printResult(ds dump.DaemonSet, result simulate.Result) {
+	name := nameOf(ds)
 	if result.Outcome != simulate.Complete || !result.Audit.Passed() {
 		s.exit = exitFailed
 	}
