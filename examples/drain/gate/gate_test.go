@@ -107,7 +107,8 @@ func TestMoreHeldNodesThanTheLimitFinish(t *testing.T) {
 func TestPolicyMustNameTheGate(t *testing.T) {
 	for text, want := range map[string]string{
 		"": "a", "gate: " + label: "a", `{"gate": "` + label + `", "ofNewerRelease": 1}`: "a",
-		"gate: example.com/other": "", "prePull: true": "", "gate: [": "",
+		`{"gate": "example.com\/drained"}`: "a",
+		"gate: example.com/other":          "", "prePull: true": "", "gate: [": "",
 	} {
 		c := newCluster(t, "a")
 		c.ds.Annotations = map[string]string{policy.Annotation: text}
