@@ -10,6 +10,9 @@ export GOFLAGS="-buildvcs=false ${GOFLAGS:-}"
 
 project=github.com/daemonplan/daemonplan
 
+# The commits of the releases, oldest first.
+releases=(d736b10b395a40ed2b7abc77623bfe29bc03408a 1883398748865107664afaeac4f0321b53a9172c 85f192974c62a742962e28a1701a961aaa5e0627)
+
 # The folders of the published modules, and of all modules except the tools.
 libraries=(. ./clusterapi/clientgo ./clusterapi/controllerruntime)
 programs=(./examples/dsplan ./examples/controller ./examples/steer ./examples/kubectl-dsplan)
@@ -23,6 +26,13 @@ run() {
 fail() {
 	printf '.ci/%s: %s\n' "${0##*/}" "$*" >&2
 	return 1
+}
+
+# unpack writes the files of a release into the folder $tmp/COMMIT.
+unpack() {
+	git cat-file -e "$1" || fail "this clone lacks the release $1; run git fetch --unshallow"
+	mkdir "$tmp/$1"
+	git archive "$1" | tar -x -C "$tmp/$1"
 }
 
 # import_path prints the import path of a folder.

@@ -38,6 +38,14 @@ func TestNoStateIsNeverComplete(t *testing.T) {
 	}
 }
 
+// The archive is cut off in a log, which a Node follows.
+func TestCutArchiveIsAnError(t *testing.T) {
+	got := dsplan("", "status", "-f", "testdata/bundles/cut-tar")
+	assert.Equal(t, 1, got.status)
+	assert.Empty(t, got.out)
+	assert.Contains(t, got.err, "n2.tar: kubelet.log: is cut off")
+}
+
 func TestHealthyDumpGetsOneShortNote(t *testing.T) {
 	t.Chdir("testdata")
 	for _, input := range []string{"bundles/pass-bundle", "bundles/bundle-collector-events", "bundles/bundle-own-manifest", "files/cluster-info", "files/cluster-info.txt"} {
