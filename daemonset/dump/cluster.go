@@ -25,6 +25,8 @@ type Cluster struct {
 	notes      []string
 	changed    int // objects that the input has in several states
 	invalid    []*objectError
+	stored     int // copies of DaemonSets that come from a server
+	deferred   []deferredContent
 	skipped    int      // files
 	unreadable []string // the skipped files with an error
 	unrelated  []string // the other skipped files that are named like a dump

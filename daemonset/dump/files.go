@@ -48,24 +48,28 @@ func Load(paths ...string) (*Cluster, error) {
 func (c *Cluster) ReadPath(path string) error { return cmp.Or(c.ReadPaths(nil, path)...) }
 
 // ReadPaths is ReadPath for several paths, with the same result in any order. The path "-" stands for stdin, unless that
-// is nil. It returns one error for each path that cannot be read.
+// is nil. It returns at most one error for each path.
 func (c *Cluster) ReadPaths(stdin io.Reader, paths ...string) (errs []error) {
-	var loaders []*loader
 	for _, path := range slices.Sorted(slices.Values(paths)) { // among equally new copies of an object, the first one counts
-		l := &loader{cluster: c, root: filepath.Clean(path)}
-		if loaders = append(loaders, l); path == "-" && stdin != nil {
-			errs = append(errs, l.readStream("standard input", stdin))
-		} else {
-			errs = append(errs, l.readPath(path))
+		if err := c.readPath(stdin, path); err != nil {
+			errs = append(errs, err)
 		}
 	}
-	return c.finish(loaders, errs...)
+	if err := c.addDeferred(); err != nil && len(errs) == 0 { // a path with an error can hold the missing state
+		return []error{err}
+	}
+	return errs
 }
 
-func (l *loader) readPath(path string) error {
+func (c *Cluster) readPath(stdin io.Reader, path string) error {
+	if path == "-" && stdin != nil {
+		return c.readStream("standard input", stdin)
+	}
+	l := &loader{cluster: c, root: filepath.Clean(path)}
 	if info, err := os.Stat(path); err == nil && info.IsDir() {
+		before := c.stored
 		err := filepath.WalkDir(path+string(filepath.Separator), l.visit) // with the separator, the path can be a link
-		if !l.hasState {                                                  // in a bundle, a Chart.yaml is a side file
+		if c.stored == before {                                           // in a bundle, a Chart.yaml is a side file
 			return cmp.Or(checkRendered(path), err)
 		}
 		return err
@@ -96,12 +100,11 @@ func checkRendered(dir string) error {
 // After an error, callers must not plan with the incomplete Cluster, because the plan would create the missing pods again.
 // If only one object is invalid, DaemonSet.Err reports it for each DaemonSet whose plan needs the object.
 func (c *Cluster) Read(file string, r io.Reader) error {
-	l := &loader{cluster: c}
-	return cmp.Or(c.finish([]*loader{l}, l.readStream(file, r))...)
+	return cmp.Or(c.readStream(file, r), c.addDeferred())
 }
 
-func (l *loader) readStream(name string, r io.Reader) error {
-	l.root = name
+func (c *Cluster) readStream(name string, r io.Reader) error {
+	l := &loader{cluster: c, root: name}
 	return l.read(input{name: name, path: "/" + filepath.ToSlash(name), named: true}.from(r))
 }
 
@@ -188,9 +191,7 @@ type loader struct {
 	files    int
 	declared int64 // bytes of all members of archives
 	inflated int64 // bytes from gzip
-	deferred []deferredContent
-	stopped  bool // a needed file has an error
-	hasState bool // the path has a DaemonSet that comes from a server
+	stopped  bool  // a needed file has an error
 }
 
 // visit reads an entry of a directory.

@@ -2,6 +2,7 @@ package dump
 
 import (
 	"bytes"
+	"encoding/json"
 	"regexp"
 	"strings"
 
@@ -45,6 +46,8 @@ var (
 	typedHeader = regexp.MustCompile(`(?im)^(kind: *(DaemonSet|Node|Pod)|apiVersion: *apps/v1)\s`) // the other half can be missing
 	kindOfList  = regexp.MustCompile(`kind"?: *"?\w*List\b`)
 	listItems   = regexp.MustCompile(`\n( {0,4}"items"|items):`)
+	headerStart = regexp.MustCompile(`^\{\s*"(apiVersion|kind|metadata|items":\s*null)`)
+	dataStart   = regexp.MustCompile(`^\s*([-#%\[{]|[\w."'-]+:\s)`) // not a sentence with a colon, which is valid YAML too
 	auditStart  = regexp.MustCompile(`^\W*kind\W+Event(List)?\W+apiVersion\W+audit\.k8s\.io/`)
 
 	// stateMark matches what a server stores, and no manifest has.
@@ -152,6 +155,52 @@ func (in input) isLookalike(text []byte) bool {
 	has := func(word string) bool { return bytes.Contains(text, []byte(word)) }
 	return strings.Contains(in.path, "/templates/") && has("{{") && !has("# Source: ") && !has("resourceVersion") ||
 		auditStart.Match(text[:min(len(text), maxMatched)]) || has(`"SANDBOX_READY"`) && !has("apiVersion")
+}
+
+// isForeign reports whether a text is whole data without objects, because other tools also have a nodes.json or a pods.yaml.
+func isForeign(text []byte) bool {
+	text = yamltext.Normalize(text)
+	if head := text[:min(len(text), maxMatched)]; !dataStart.Match(head) || isMessage(head) {
+		return false
+	}
+	for p := range documents("", header{}, text) {
+		value, err := noted{text: p.text[contentStart(p.text):]}, error(nil)
+		if !looksLikeJSON(value.text) {
+			value, err = toJSON(p.text, 1)
+		}
+		if err != nil || !json.Valid(value.text) || mayHoldObject(value.text) {
+			return false
+		}
+	}
+	return true
+}
+
+// mayHoldObject reports whether a JSON value can be an object or a list of them. An empty list can.
+func mayHoldObject(value []byte) bool {
+	h, _ := readHeader(value, header{}) // it is filled even without a kind
+	if !isArray(h.items) || strings.TrimPrefix(h.apiVersion, "apps/") == "v1" && !isArray(value) {
+		return mayBeObject(value)
+	}
+	empty := isArray(value) || h.kind == ""
+	for _, item := range elements(h.items) {
+		if empty = false; mayBeObject(item) {
+			return true
+		}
+	}
+	return empty
+}
+
+// mayBeObject also recognizes an object without its kind, and YAML that is cut off in the header.
+func mayBeObject(value []byte) bool {
+	h, _ := writtenHeader(value)
+	isNamed, onlyHeader := readIdentity(h).name != "", true
+	for name, member := range members(value) {
+		if isNamed && (name == "revision" || isObject(member) && (name == "spec" || name == "status")) {
+			return true
+		}
+		onlyHeader = onlyHeader && isHeaderKey(name)
+	}
+	return h.kind != "" && h.apiVersion != "" || onlyHeader && headerStart.Match(value)
 }
 
 // isManifestOrCutList also recognizes a list of kubectl without its last lines, in which objects of any kind can be missing.

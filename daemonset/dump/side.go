@@ -5,62 +5,46 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
-	"slices"
 	"strings"
-
-	appsv1 "k8s.io/api/apps/v1"
 )
 
 // deferredContent is a file that counts only if the input does not show the state of a cluster without it.
 type deferredContent struct {
-	in    input
+	name  string
 	found content // the objects of a manifest, or an error
 }
 
 // addOrDefer handles the result for a file that was found in a directory or an archive. It returns the errors that stop the input.
 func (l *loader) addOrDefer(in input, role role, found content) error {
-	l.hasState = l.hasState || slices.ContainsFunc(found.entries, (*entry).isStoredDaemonSet)
 	fails := found.err != nil || len(found.invalid) > 0 && len(found.entries) == 0
 	switch {
 	case role == neededFile || errors.Is(found.err, errFiles) || errors.Is(found.err, errUnpacked):
 		return l.stop(l.cluster.add(found))
 	case role == deferredFile:
-		l.deferred = append(l.deferred, deferredContent{input{name: in.name}, found})
+		l.cluster.deferred = append(l.cluster.deferred, deferredContent{l.shortName(in.name), found})
 	case fails:
-		l.skipUnreadable(in)
+		l.cluster.skipUnreadable(l.shortName(in.name))
 	default:
 		return l.cluster.add(found)
 	}
 	return nil
 }
 
-// finish decides about the deferred files of all paths. Beside the state of a cluster, those with an error are side files.
-// It returns the errors of paths that have stopped, which can hold that state, or else the first error of each loader.
-func (c *Cluster) finish(loaders []*loader, stops ...error) []error {
-	if errs := slices.DeleteFunc(stops, isNil); len(errs) > 0 {
-		return errs
-	}
-	errs := make([]error, len(loaders))
-	isState := slices.ContainsFunc(c.daemonSets, func(ds *appsv1.DaemonSet) bool { return ds.UID != "" })
-	for i, l := range loaders {
-		for _, d := range l.deferred {
-			for _, e := range d.found.entries {
-				e.isManifest = true
-			}
-			if isState && (d.found.err != nil || len(d.found.invalid) > 0) {
-				l.skipUnreadable(d.in)
-			} else {
-				errs[i] = cmp.Or(errs[i], c.add(d.found))
-			}
+// addDeferred decides about the deferred files. Beside the state of a cluster, those with an error are side files.
+func (c *Cluster) addDeferred() (first error) {
+	isState := c.stored > 0
+	for _, d := range c.deferred {
+		for _, e := range d.found.entries {
+			e.isManifest = true
+		}
+		if isState && (d.found.err != nil || len(d.found.invalid) > 0) {
+			c.skipUnreadable(d.name)
+		} else {
+			first = cmp.Or(first, c.add(d.found))
 		}
 	}
-	return slices.DeleteFunc(errs, isNil)
-}
-
-func isNil(err error) bool { return err == nil }
-
-func (e *entry) isStoredDaemonSet() bool {
-	return e.id.kind == daemonSetKind && e.object.GetUID() != ""
+	c.deferred = nil
+	return first
 }
 
 // skip counts a file that has no objects. It is named if it could have had some.
@@ -73,9 +57,9 @@ func (l *loader) skip(in input) error {
 }
 
 // skipUnreadable counts and names a side file that cannot be read.
-func (l *loader) skipUnreadable(in input) {
-	l.cluster.skipped++
-	l.cluster.unreadable = append(l.cluster.unreadable, l.shortName(in.name))
+func (c *Cluster) skipUnreadable(name string) {
+	c.skipped++
+	c.unreadable = append(c.unreadable, name)
 }
 
 // shortName removes the directory or the archive that the caller named.

@@ -25,6 +25,9 @@ func (c *Cluster) store(found content) {
 		}
 	}
 	for _, e := range found.entries {
+		if e.id.kind == daemonSetKind && e.object.GetUID() != "" {
+			c.stored++
+		}
 		if first, ok := c.known[e.id]; ok {
 			c.storeAgain(first, e)
 		} else {
