@@ -5,8 +5,11 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/daemonplan/daemonplan/daemonset/dump"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/daemonplan/daemonplan/examples/dsplan/internal/command"
 )
 
 // TestErrorsShowTheirCause checks that no flag replaces the cause with an error that only follows from it.
@@ -38,6 +41,19 @@ func TestErrorsShowTheirCause(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// The plugin must not ask the cluster about a manifest that it cannot read.
+func TestLiveCommandsShowTheCause(t *testing.T) {
+	source := command.Source{Read: func([]string) (*dump.Cluster, error) { return nil, assert.AnError }}
+	for _, name := range []string{"diff", "simulate"} {
+		var out strings.Builder
+		streams := command.Streams{In: strings.NewReader(`[{"apiVersion":"apps/v1"}]`), Out: &out, Err: &out}
+		status, err := command.RunLive(name, []string{"-with", "-"}, streams, source)
+		require.NoError(t, err)
+		assert.Equal(t, 1, status)
+		assert.Equal(t, "dsplan: standard input: document 1: items[0]: has no kind; it may be cut off\n", out.String())
 	}
 }
 
