@@ -6,6 +6,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/daemonplan/daemonplan/rollout"
 )
 
 func TestPercentageLimitsHeldNodesWhileNoNodeIsEligible(t *testing.T) {
@@ -53,4 +55,22 @@ func TestHeldNodeGetsTheLastPlaceBeforeThePartition(t *testing.T) {
 	l.run(10 * time.Minute)
 	require.Equal(t, []string{"n01"}, l.nodesWith("v3"))
 	l.requirePhase("PartitionReached")
+}
+
+// TestSickNodeStaysCordoned follows the advice about a node whose gate waits for a pod that never works.
+func TestSickNodeStaysCordoned(t *testing.T) {
+	const advice = "can stay cordoned until its daemon works"
+	l := newTimeline(t, 4, 1, "gate: drained, tolerateFailed: 1")
+	l.sicken("n01")
+	l.run(time.Hour)
+	l.release("v2")
+	l.runUntil(2)
+	require.NotContains(t, l.plan.Rollout.Message, advice)
+	l.run(time.Hour)
+	require.NotEmpty(t, l.nodes["n01"].Labels["drained"])
+	require.Contains(t, l.plan.Rollout.Message, advice)
+
+	l.changeNode("n01", func(n *corev1.Node) { delete(n.Labels, "drained") })
+	l.run(time.Minute)
+	l.requirePhase(rollout.Complete, "n01 (Sick")
 }

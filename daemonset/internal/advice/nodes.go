@@ -35,6 +35,10 @@ func (s *Situation) nodesMessage() string {
 			others = append(others, g.Nodes...)
 		}
 	}
+	if s.Held > 0 && s.count(rollout.Sick)+s.count(rollout.Tolerated) > 0 {
+		text.WriteString("A node that the gate holds can stay cordoned until its daemon works. If its workloads can do without the daemon, " +
+			"uncordon it, and remove its label and any annotation " + s.Method.Gate + ". ")
+	}
 	if len(others) == 0 {
 		return text.String()
 	}
