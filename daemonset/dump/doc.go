@@ -1,5 +1,5 @@
 // Package dump reads the objects of a cluster from the output of kubectl, from support bundles, and from manifests.
-// Start with [Load] and [Cluster.Snapshot]. The file docs/input.md of the repository lists the formats and limits.
+// Start with [Load] and [Cluster.Snapshot]. The file docs/input.md of the repository lists the formats, and links to the limits.
 //
 // # Dumps
 //
