@@ -39,7 +39,7 @@ func (e *evaluation) summarize() {
 		r.MainCause = string(Churn)
 	case e.plan.Reason != "":
 		r.MainCause = string(e.plan.Reason)
-	case e.exclusions() != "", r.Phase == Complete && r.Counts.Desired == 0:
+	case e.hasNoEligibleNode():
 		r.MainCause = string(daemonset.NoEligibleNodes)
 	case pulling >= 0 && r.Phase == Waiting: // the other nodes wait for this one
 		r.MainCause = string(Pulling) + " on node " + r.Problems[pulling].Node
@@ -47,6 +47,11 @@ func (e *evaluation) summarize() {
 	case r.Phase != Progressing && len(r.Waits) > 0:
 		r.MainCause = string(r.Waits[0].Reason) + " on " + plain.Count(r.Waits[0].Nodes, "node")
 	}
+}
+
+// hasNoEligibleNode is also true for a complete DaemonSet in a cluster without nodes.
+func (e *evaluation) hasNoEligibleNode() bool {
+	return e.report.Counts.Desired == 0 && (len(e.plan.Nodes) > 0 || e.report.Phase == Complete)
 }
 
 // afterPhase returns the phase of the rollout and the text of a problem, but no word twice.

@@ -1,7 +1,6 @@
 package status
 
 import (
-	"maps"
 	"slices"
 	"time"
 
@@ -10,6 +9,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 	"github.com/daemonplan/daemonplan/internal/kube"
+	"github.com/daemonplan/daemonplan/placement"
 )
 
 // idleController returns a problem without a node if the stored status has been out of date for longer than the deadline.
@@ -30,17 +30,9 @@ func (e *evaluation) idleController() Problem {
 }
 
 // uncountedSince returns since when there are more eligible nodes than the stored status counts; zero if that is unknown.
-// Labels and taints have no time, so the pod must tolerate everything, and select at most the platform.
 func (e *evaluation) uncountedSince() time.Time {
-	spec, stored := &e.ds.Spec.Template.Spec, int(e.ds.Status.DesiredNumberScheduled)
-	toleratesAll := func(effect corev1.TaintEffect) bool {
-		return slices.ContainsFunc(spec.Tolerations, func(t corev1.Toleration) bool {
-			return t.Key == "" && t.Operator == corev1.TolerationOpExists && (t.Effect == "" || t.Effect == effect)
-		})
-	}
-	selects := spec.Affinity != nil && spec.Affinity.NodeAffinity != nil || slices.ContainsFunc(slices.Sorted(maps.Keys(spec.NodeSelector)),
-		func(key string) bool { return key != corev1.LabelOSStable && key != corev1.LabelArchStable })
-	if selects || stored >= e.report.Counts.Desired || !toleratesAll(corev1.TaintEffectNoSchedule) || !toleratesAll(corev1.TaintEffectNoExecute) {
+	stored := max(0, int(e.ds.Status.DesiredNumberScheduled))
+	if stored >= e.report.Counts.Desired || e.ds.CreationTimestamp.IsZero() || !needsOnlyPlatform(&e.ds.Spec.Template.Spec) {
 		return time.Time{}
 	}
 	var created []time.Time
@@ -49,8 +41,16 @@ func (e *evaluation) uncountedSince() time.Time {
 			created = append(created, node.CreationTimestamp.Time)
 		}
 	}
-	if slices.SortFunc(created, time.Time.Compare); stored < 0 || stored >= len(created) || e.ds.CreationTimestamp.IsZero() {
+	if slices.SortFunc(created, time.Time.Compare); stored >= len(created) {
 		return time.Time{}
 	}
 	return kube.Later(created[stored], e.writes.lastPod)
+}
+
+// needsOnlyPlatform reports whether an eligible node has always been eligible. Any other label or taint can have changed just now.
+func needsOnlyPlatform(spec *corev1.PodSpec) bool {
+	var node corev1.Node
+	node.Labels = map[string]string{corev1.LabelOSStable: spec.NodeSelector[corev1.LabelOSStable], corev1.LabelArchStable: spec.NodeSelector[corev1.LabelArchStable]}
+	node.Spec.Taints = []corev1.Taint{{Key: "any", Effect: corev1.TaintEffectNoSchedule}, {Key: "any", Effect: corev1.TaintEffectNoExecute}}
+	return (spec.Affinity == nil || spec.Affinity.NodeAffinity == nil) && placement.NewMatcher(spec, placement.Options{}).Decide(&node).ShouldRun()
 }

@@ -2,33 +2,36 @@ package status
 
 import (
 	"slices"
-	"sync"
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 )
 
 // addNodeKinds adds that a node is being removed or virtual, because the usual advice is in vain there.
-// A container that the kubelet cannot pull, create or keep running says more than the node does.
+// A container that the kubelet cannot pull or create, or that runs and fails, says more than the node does.
 func (e *evaluation) addNodeKinds() {
-	virtualWorks := sync.OnceValue(func() bool {
-		return slices.ContainsFunc(e.plan.Nodes, func(r daemonset.NodeReport) bool {
-			return isAvailable(&r) && e.Nodes[r.Name] != nil && inspect.Virtual(e.Nodes[r.Name]) != ""
-		})
-	})
+	var onVirtual []*Problem
 	for i := range e.report.Problems {
 		p := &e.report.Problems[i]
-		node := e.Nodes[p.Node]
-		neverRuns := slices.Contains([]Cause{Failing, Unscheduled, NotStarted}, p.Cause)
-		if node == nil || !neverRuns && !slices.Contains([]Cause{NodeDown, StillTerminating, NotReady, NoRoom}, p.Cause) || e.isNormal(p) {
-			continue
-		}
-		if sign := inspect.Removal(node); sign != "" {
-			p.note("", "the node has "+sign)
+		switch node := e.Nodes[p.Node]; {
+		case node == nil, e.isNormal(p), !slices.Contains([]Cause{NodeDown, StillTerminating, NoRoom, Failing, Unscheduled, NotStarted}, p.Cause):
+		case inspect.Removal(node) != "":
+			p.note("", "the node has "+inspect.Removal(node))
 			p.Reason, p.Next = "NodeLeaving", inspect.RemovalAdvice+" See the node: "+e.commands(p).node
-		} else if sign := inspect.Virtual(node); sign != "" && neverRuns && e.differences[p.Node] == nil && !virtualWorks() {
-			p.note("VirtualNode", "the node is virtual, because it has "+sign)
-			p.Next = "Virtual nodes run no daemons. Exclude them with a node affinity, or do not tolerate their taint."
+		case inspect.Virtual(node) != "" && dependsOnNode(p.Cause) && e.differences[p.Node] == nil:
+			onVirtual = append(onVirtual, p)
 		}
 	}
+	if len(onVirtual) == 0 || slices.ContainsFunc(e.plan.Nodes, e.worksOnVirtual) {
+		return
+	}
+	for _, p := range onVirtual {
+		p.note("VirtualNode", "the node is virtual, because it has "+inspect.Virtual(e.Nodes[p.Node]))
+		p.Next = "Virtual nodes run no daemons. Exclude them with a node affinity, or do not tolerate their taint."
+	}
+}
+
+func (e *evaluation) worksOnVirtual(report daemonset.NodeReport) bool {
+	node := e.Nodes[report.Name]
+	return node != nil && isAvailable(&report) && inspect.Virtual(node) != ""
 }

@@ -196,8 +196,11 @@ func TestEqualFaults(t *testing.T) {
 		}
 	}
 	checkAnswers(t, "groups.txt", []answer{
-		{"one fault", []group{nodes(30, says("NODE denies POD: tcp 10.0.0.N:443")), nodes(1, outOfMemory)},
-			`\(for 60m\).*\n +the same on 30 nodes \(n0000, .* and 25 more\)(?s).*OOMKilled`, "(?s)denies.*denies"},
+		{
+			"one fault",
+			[]group{nodes(30, says("NODE denies POD: tcp 10.0.0.N:443")), nodes(1, outOfMemory)},
+			`\(for 60m\).*\n +the same on 30 nodes \(n0000, .* and 25 more\)(?s).*OOMKilled`, "(?s)denies.*denies",
+		},
 		{"two errors", []group{nodes(2, says("status 401")), nodes(1, says("status 404"))}, "(?s)401.*on 2 nodes.*404", "on 3 nodes \\("},
 		{"many variants", []group{nodes(12, says("error N")), nodes(1, outOfMemory)}, "(?s)OOMKilled.*and 3 more problems", "the same"},
 	})

@@ -14,10 +14,10 @@
   inputs: [bundles/cut-tar]
   changes: [exit 0 to 1, object]
 
-- why: No label is advised that describes the platform of a node.
+- why: No label is advised that describes the platform of a node, such as its system or type=virtual-kubelet.
   releases: [d736b10, "1883398"]
   commands: [explain]
-  inputs: [bundles/advice-fixed-label.yaml, rollouts/selector-typo-ignores-pause.yaml]
+  inputs: [bundles/advice-fixed-label.yaml, fleet.yaml, rollouts/selector-typo-ignores-pause.yaml]
   changes: [".nodes[].obstacles[].label"]
 
 - why: If old pods fail together with new ones, the update waits with CauseUnclear, and blames no release.
