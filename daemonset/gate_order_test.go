@@ -1,6 +1,7 @@
 package daemonset_test
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -60,17 +61,19 @@ func TestHeldNodeGetsTheLastPlaceBeforeThePartition(t *testing.T) {
 // TestSickNodeStaysCordoned follows the advice about a node whose gate waits for a pod that never works.
 func TestSickNodeStaysCordoned(t *testing.T) {
 	const advice = "can stay cordoned until its daemon works"
-	l := newTimeline(t, 4, 1, "gate: drained, tolerateFailed: 1")
-	l.sicken("n01")
-	l.run(time.Hour)
-	l.release("v2")
-	l.runUntil(2)
-	require.NotContains(t, l.plan.Rollout.Message, advice)
-	l.run(time.Hour)
-	require.NotEmpty(t, l.nodes["n01"].Labels["drained"])
-	require.Contains(t, l.plan.Rollout.Message, advice)
+	for reason, images := range map[string][]string{"Sick": {"v1", "v2"}, "Tolerated": {"v2"}} {
+		l := newTimeline(t, 4, 1, "gate: drained, tolerateFailed: 1")
+		l.crashOn(func(node, image string) bool { return node == "n03" && slices.Contains(images, image) })
+		l.run(time.Hour)
+		l.release("v2")
+		l.runUntil(2)
+		require.NotContains(t, l.plan.Rollout.Message, advice, reason)
+		l.run(time.Hour)
+		require.NotEmpty(t, l.nodes["n03"].Labels["drained"], reason)
+		require.Contains(t, l.plan.Rollout.Message, advice, reason)
 
-	l.changeNode("n01", func(n *corev1.Node) { delete(n.Labels, "drained") })
-	l.run(time.Minute)
-	l.requirePhase(rollout.Complete, "n01 (Sick")
+		l.changeNode("n03", func(n *corev1.Node) { delete(n.Labels, "drained") })
+		l.run(time.Minute)
+		l.requirePhase(rollout.Complete, "n03 ("+reason)
+	}
 }

@@ -38,8 +38,8 @@ type Merged struct {
 //
 // Helm, server-side apply and kubectl create do not record the last applied manifest. Merge then assumes that it had all stored
 // fields, apart from those that servers, steering and kubectl rollout restart add.
-// An annotation of the DaemonSet, such as the rollout policy, then goes only if the managed fields show that the deploy tool has set it.
-// Without them, the rollout policy of a Helm release is assumed to go.
+// An annotation of the DaemonSet, such as the rollout policy, is then removed only if the managed fields show that the deploy tool has set it.
+// Without them, the rollout policy of a Helm release is assumed to be removed.
 //
 // Merge returns an error if the manifest cannot be decoded or merged, or has an invalid rollout policy. In all other respects it is like [Apply].
 func Merge(stored *appsv1.DaemonSet, manifest []byte) (Merged, error) {

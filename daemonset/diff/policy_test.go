@@ -43,7 +43,7 @@ func TestChangedPolicy(t *testing.T) {
 
 func TestOperatorDeletes(t *testing.T) {
 	old := plantest.DaemonSet("demo/agent", plantest.OnDelete())
-	old.OwnerReferences = []metav1.OwnerReference{{Kind: "Driver", Name: "gpus"}}
+	old.OwnerReferences = []metav1.OwnerReference{{APIVersion: "example.com/v1", Kind: "Driver", Name: "gpus"}}
 	before := plantest.Snapshot(old, old, plantest.Node("a"), plantest.Pod(old, "a"))
 	manifest, err := json.Marshal(plantest.DaemonSet("demo/agent", plantest.OnDelete(), plantest.Image("v2")))
 	require.NoError(t, err)
@@ -53,7 +53,7 @@ func TestOperatorDeletes(t *testing.T) {
 	after.Objects.DaemonSet = merged.DaemonSet
 	r, err := diff.Snapshots(before, after, daemonset.Options{})
 	require.NoError(t, err)
-	assert.Contains(t, diff.Describe(r, 3), "Driver gpus probably deletes the outdated pods")
+	assert.Contains(t, diff.Describe(r, 3), "Driver gpus owns this DaemonSet, so an operator probably deletes the outdated pods")
 	assert.NotContains(t, diff.Describe(r, 3), "a user")
 }
 

@@ -179,11 +179,13 @@ func TestDaemonSetsAreSorted(t *testing.T) {
 	assert.Equal(t, []string{"a/a", "a/b", "a-b/a", "b/a"}, got)
 }
 
-func TestManagedFieldsAreRemoved(t *testing.T) {
+func TestOnlyDaemonSetsKeepManagedFields(t *testing.T) {
 	s := &dump.Cluster{}
 	text := strings.Replace(daemonSetJSON, `"name"`, `"managedFields":[{"manager":"kubectl"}],"name"`, 1)
 	require.NoError(t, s.Read("f", strings.NewReader(text)))
-	assert.Empty(t, s.DaemonSets()[0].Objects.DaemonSet.ManagedFields)
+	require.NoError(t, s.Read("g", strings.NewReader(`{"apiVersion":"v1","kind":"Node","metadata":{"name":"a","managedFields":[{"manager":"kubelet"}]}}`)))
+	assert.Len(t, s.DaemonSets()[0].Objects.DaemonSet.ManagedFields, 1, "they show who has set the rollout policy")
+	assert.Empty(t, s.Nodes()[0].ManagedFields)
 }
 
 func TestRevisionData(t *testing.T) {

@@ -183,9 +183,10 @@ func mayHoldObject(value []byte) bool {
 	}
 	empty := isArray(value) || h.kind == ""
 	for _, item := range elements(h.items) {
-		if empty = false; mayBeObject(item) {
+		if mayBeObject(item) {
 			return true
 		}
+		empty = false
 	}
 	return empty
 }

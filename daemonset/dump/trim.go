@@ -2,7 +2,6 @@ package dump
 
 import (
 	"crypto/sha256"
-	"encoding/json"
 	"maps"
 	"slices"
 	"sync"
@@ -11,7 +10,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
 // trim removes the fields that take most of the memory of a dump, and that the library does not read.
@@ -20,11 +18,7 @@ func (d *decoder) trim(obj object) {
 	obj.SetManagedFields(nil)
 	switch obj := obj.(type) {
 	case *appsv1.DaemonSet: // steer.FollowerOf reads who writes the status, and diff.Merge who has set an annotation
-		for _, m := range managers {
-			if m.FieldsV1 = trimFields(m.FieldsV1); m.Subresource == "status" || m.FieldsV1 != nil {
-				obj.ManagedFields = append(obj.ManagedFields, m)
-			}
-		}
+		obj.ManagedFields = managers
 	case *corev1.Node:
 		obj.Status.Images = nil
 	case *corev1.Pod:
@@ -40,18 +34,6 @@ func (d *decoder) trim(obj object) {
 			}
 		}
 	}
-}
-
-// trimFields removes the template from managed fields. It returns nil if they contain no metadata.
-func trimFields(fields *metav1.FieldsV1) *metav1.FieldsV1 {
-	var value map[string]any
-	if text, _ := json.Marshal(fields); json.Unmarshal(text, &value) != nil || value["f:metadata"] == nil {
-		return nil
-	}
-	unstructured.RemoveNestedField(value, "f:spec", "f:template")
-	text, _ := json.Marshal(value)
-	_ = fields.UnmarshalJSON(text) // it only keeps the bytes
-	return fields
 }
 
 // trimWorkloadPod trims a pod that can never be a daemon pod. Only its use of the node matters.

@@ -75,9 +75,9 @@ func OfFinding(f placement.Finding, spec *corev1.PodSpec, node *corev1.Node) Fin
 func whyNoPod(node *corev1.Node, taint corev1.Taint) string {
 	node = cmp.Or(node, &corev1.Node{Spec: corev1.NodeSpec{Taints: []corev1.Taint{taint}}})
 	switch {
-	case inspect.Removal(node) != "":
+	case inspect.RemovalSign(node) != "":
 		return inspect.RemovalAdvice
-	case inspect.Virtual(node) != "":
+	case inspect.VirtualSign(node) != "":
 		return "Leave this as it is, because the node is virtual, and runs no daemons."
 	}
 	return ""
@@ -117,7 +117,7 @@ func taintOwner(key string) (owner, when string) {
 	}
 	switch {
 	case startTaint.MatchString(key):
-		return "A program removes the taint when it has prepared the node. " + checkProgram, meanwhile
+		return "A program probably removes the taint when it has prepared the node. " + checkProgram, meanwhile
 	case fixedNodeKey.MatchString(key), roleKey.MatchString(key):
 		return "Do not remove this taint, because it describes the platform or role of the node.", everywhere
 	}

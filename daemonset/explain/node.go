@@ -2,7 +2,6 @@ package explain
 
 import (
 	"cmp"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -178,8 +177,7 @@ func (e *explainer) meaningOfWait(reason daemonset.Reason) Meaning {
 	m := meaningIn(e.rollout, reason)
 	switch r := e.rollout; {
 	case reason == daemonset.UpdateOnDelete && e.operator != "":
-		m.Next = inspect.OperatorDeletes(e.operator, "the pod")
-		m.Next = strings.ToUpper(m.Next[:1]) + m.Next[1:] + "."
+		m.Next = inspect.OperatorDeletes(e.operator, "the pod") + "."
 	case r == nil, reason != daemonset.CanaryIncomplete && reason != daemonset.LowerRanksFirst: // the node waits for no stage
 	case r.Phase == rollout.AwaitingApproval:
 		return Meaning{Means: "The pod is outdated, and the update waits for an approval.", Next: r.Message}

@@ -27,23 +27,25 @@ func firstFinding(t *testing.T, spec *corev1.PodSpec, node *corev1.Node) explain
 }
 
 func TestOwnerOfATaint(t *testing.T) {
-	const program, person, toleration = "^A program removes", "^Find out who .* you can remove it", "add a toleration"
+	const program, person, toleration = "^A program probably removes", "^Find out who .* you can remove it", "add a toleration"
 	for key, want := range map[string]string{
-		"node.cloudprovider.kubernetes.io/uninitialized":   "^The cloud controller manager removes.*" + toleration,
-		"node.cilium.io/agent-not-ready":                   program,
-		"ebs.csi.aws.com/agent-not-ready":                  program,
-		"karpenter.sh/unregistered":                        program,
-		"node.cluster.x-k8s.io/uninitialized":              program,
-		"readiness.k8s.io/network":                         program,
-		"ignore-taint.cluster-autoscaler.kubernetes.io/ok": program,
-		"ToBeDeletedByClusterAutoscaler":                   "^The node is being removed[^:]*$",
-		"karpenter.sh/disrupted":                           "^The node is being removed[^:]*$",
-		"aws-node-termination-handler/spot-itn":            "^The node is being removed[^:]*$",
-		corev1.TaintNodeOutOfService:                       "^The node is marked as shut down[^:]*$",
-		"virtual-kubelet.io/provider":                      "^Leave this as it is[^:]*$",
-		"node-role.kubernetes.io/control-plane":            "^Do not remove.*" + toleration,
-		"example.com/already-taken":                        person + ".*" + toleration,
-		"dedicated":                                        person,
+		"node.cloudprovider.kubernetes.io/uninitialized":        "^The cloud controller manager removes.*" + toleration,
+		"node.cilium.io/agent-not-ready":                        program,
+		"ebs.csi.aws.com/agent-not-ready":                       program,
+		"karpenter.sh/unregistered":                             program,
+		"node.cluster.x-k8s.io/uninitialized":                   program,
+		"readiness.k8s.io/network":                              program,
+		"ignore-taint.cluster-autoscaler.kubernetes.io/ok":      program,
+		"ToBeDeletedByClusterAutoscaler":                        "^The node is being removed[^:]*$",
+		"karpenter.sh/disrupted":                                "^The node is being removed[^:]*$",
+		"aws-node-termination-handler/spot-itn":                 "^The node is being removed[^:]*$",
+		corev1.TaintNodeOutOfService:                            "^The node is marked as shut down[^:]*$",
+		"virtual-kubelet.io/provider":                           "^Leave this as it is[^:]*$",
+		"node-role.kubernetes.io/control-plane":                 "^Do not remove.*" + toleration,
+		"example.com/already-taken":                             person + ".*" + toleration,
+		"example.com/tls-termination":                           person,
+		"aws-node-termination-handler/rebalance-recommendation": person,
+		"dedicated": person,
 	} {
 		f := firstFinding(t, &corev1.PodSpec{}, plantest.Node("a", plantest.Taint(key+":NoSchedule")))
 		assert.Regexp(t, want, f.Remedy, key)
@@ -52,14 +54,14 @@ func TestOwnerOfATaint(t *testing.T) {
 }
 
 func TestOwnerOfALabel(t *testing.T) {
-	const fixed, program, own = "^Do not change", "^A program probably owns", "If it is your own, set"
+	const fixed, program, own = "^Do not change", "^A program probably owns.*change the node selector", "If it is your own, set"
 	for label, want := range map[string]string{
 		"kubernetes.io/os=windows":                  fixed,
 		"beta.kubernetes.io/arch=arm64":             fixed,
 		"topology.kubernetes.io/zone=b":             fixed,
 		"node.kubernetes.io/instance-type=small":    fixed,
 		"node-role.kubernetes.io/control-plane=":    fixed,
-		"example.com/driver=paused-for-upgrade":     program,
+		"example.com/driver=paused-for-upgrade":     "^An operator has probably paused[^:]* its pause.$",
 		"feature.node.kubernetes.io/pci-10de=false": program,
 		"cloud.google.com/gke-nodepool=pool":        program,
 		"type=web":                                  own,
@@ -90,9 +92,9 @@ func TestOperatorDeletesInEachText(t *testing.T) {
 	for _, text := range texts(t, plantest.Snapshot(ds, old, plantest.Node("a"), plantest.Pod(old, "a"))) {
 		assert.Regexp(t, "delete the .*one (node )?at a time", text)
 	}
-	ds.OwnerReferences = []metav1.OwnerReference{{Kind: "Driver", Name: "gpus"}}
+	ds.OwnerReferences = []metav1.OwnerReference{{APIVersion: "example.com/v1", Kind: "Driver", Name: "gpus"}}
 	for _, text := range texts(t, plantest.Snapshot(ds, old, plantest.Node("a"), plantest.Pod(old, "a"))) {
-		assert.Contains(t, text, "Driver gpus probably deletes")
+		assert.Contains(t, text, "Driver gpus owns this DaemonSet, so an operator probably deletes")
 		assert.NotContains(t, text, "delete the")
 	}
 }

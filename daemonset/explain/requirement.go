@@ -21,8 +21,10 @@ var (
 		`(^|\.)kubernetes\.io/(os|arch|hostname|windows-build|instance-type|control-?plane|master)$`)
 	// roleKey matches the keys that say what a node is for, or is. Users set them too.
 	roleKey = regexp.MustCompile(`^node-role\.kubernetes\.io/|(^|/)(os|arch|role|control-?plane|master)$`)
-	// programLabel matches KEY=VALUE if a cloud or a program describes the node with it, or has paused the node.
-	programLabel = regexp.MustCompile(`(?i)^[^/]*(feature\.node\.kubernetes\.io|(nvidia|google|amazonaws|azure)\.com|karpenter\.[^/]+)/|=.*(pause|upgrad|draining)`)
+	// programKey matches the keys with which clouds and programs describe a node.
+	programKey = regexp.MustCompile(`^[^/]*(feature\.node\.kubernetes\.io|(nvidia|google|amazonaws|azure)\.com|karpenter\.[^/]+)/`)
+	// pauseValue matches the values with which operators keep their pods off a node while they work on it.
+	pauseValue = regexp.MustCompile(`(?i)pause|upgrad|draining`)
 )
 
 // explainRequirement explains a requirement of the node selector or node affinity that the node does not meet.
@@ -62,18 +64,20 @@ func (f *Finding) explainRequirement(r corev1.NodeSelectorRequirement, node *cor
 	}
 	f.Problem = fmt.Sprintf("the %s requires %s %s", source, label, condition)
 	f.Has = labelText(r.Key, node)
-	f.askForOwner(r, cmp.Or(node, &corev1.Node{}), source)
+	f.adviseLabel(r, cmp.Or(node, &corev1.Node{}), source)
 }
 
-// askForOwner turns the change of a label in Remedy into advice. Only the owner of a label may change it.
-func (f *Finding) askForOwner(r corev1.NodeSelectorRequirement, node *corev1.Node, source string) {
+// adviseLabel turns the change of a label in Remedy into advice. Only the owner of a label may change it.
+func (f *Finding) adviseLabel(r corev1.NodeSelectorRequirement, node *corev1.Node, source string) {
 	value, exists := node.Labels[r.Key]
 	otherWay := " If the pod must run here, change the " + source + " in the pod template."
 	switch {
 	case fixedNodeKey.MatchString(r.Key), r.Key == "type" && slices.Contains(r.Values, "virtual-kubelet"):
 		f.Label, f.Remedy = nil, "Do not change this label, because it describes the platform, role or location of the node."+otherWay
-	case programLabel.MatchString(r.Key + "=" + value):
-		f.Remedy = "A program probably owns this label, and uses it to describe or pause the node. Check that program, because a change by hand overrides it."
+	case pauseValue.MatchString(value):
+		f.Remedy = "An operator has probably paused the node with this label. Check that operator, because a change by hand overrides its pause."
+	case programKey.MatchString(r.Key):
+		f.Remedy = "A program probably owns this label, so check that program instead of changing it." + otherWay
 	case exists || roleKey.MatchString(r.Key):
 		f.Remedy = "Find out who owns this label, because an operator or other workloads can depend on it. If it is your own, " + f.Remedy + "."
 	default:

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -57,34 +58,38 @@ func (e *evaluation) deletedPods(p Problem, creates event, replaced int) (Proble
 	// A few new pods and many creates also follow from nodes that have left, but the controller deletes no pods there.
 	deleted, deletes := newest(e.events.ofOwner, func(v event) bool { return v.Reason == "SuccessfulDelete" && v.count >= minChanges })
 	evictions := e.evictions()
-	if last, _ := newest(evictions, func(event) bool { return true }); len(evictions) >= minSeries && 2*len(evictions) > deleted.count {
-		p.note("", last.reporter()+" has reported the end of "+plain.Count(len(evictions), "pod")+"; "+last.text())
-		p.Next = "Find out why " + last.reporter() + " evicts the pods. Correct that, or exclude the DaemonSet from it. See the events: " + e.commands(&p).allEvents
+	if last, _ := newest(evictions, event.evicts); len(evictions) >= minSeries && 2*len(evictions) > deleted.count {
+		p.note("", last.reporter()+" has evicted "+plain.Count(len(evictions), "pod")+"; "+last.text())
+		p.Next = "Find out why " + last.reporter() + " evicts the pods. Remove the cause, or configure it to skip this DaemonSet. See the events: " + e.commands(&p).allEvents
 	}
 	widespread := deletes || 2*replaced > e.report.Counts.Desired
 	return p, widespread && replaced > newNodes && isFast(creates.count/max(newPods, 1), creates.last.Sub(creates.first))
 }
 
-var (
-	// eviction matches the words with which programs report that they remove a pod.
-	eviction = regexp.MustCompile(`(?i)evict|desched|preempt|delet|kill|terminat|drain`)
-	// noEviction matches the reason and message of an event about a failure, about any end of a container, or about a revoked eviction.
-	noEviction = regexp.MustCompile(`^(Failed|Killing )| Cancelling `)
-)
+// eviction matches the words in the name of a program, a reason or an action that show the removal of a pod.
+var eviction = regexp.MustCompile(`(?i)evict|desched|preempt|delet|kill|terminat|drain`)
 
-// evictions returns the events of the program that has removed the most pods.
+// evicts reports whether an event says that its pod is removed. The message counts for little, because it contains names.
+func (v event) evicts() bool {
+	if v.reporter() == "kubelet" || strings.HasPrefix(v.Message, "Stopping container ") { // it reports each end of a container, whoever caused it
+		return endsPod(v.Reason)
+	}
+	return !strings.HasPrefix(v.Reason, "Failed") && !strings.HasPrefix(v.Message, "Cancelling ") &&
+		(eviction.MatchString(v.Reason+v.Action+v.reporter()) || strings.Contains(v.Message, " evicted"))
+}
+
+// evictions returns one event for each pod of the program that has removed the most pods.
 func (e *evaluation) evictions() []event {
 	var found []event
 	for _, pod := range slices.Sorted(maps.Keys(e.events.ofPod)) {
-		v, ok := newest(e.events.ofPod[pod], func(v event) bool {
-			text := plain.Words(v.Reason, v.Message, v.Action, v.reporter())
-			return endsPod(v.Reason) || v.reporter() != "kubelet" && eviction.MatchString(text) && !noEviction.MatchString(text)
-		})
-		if ok && inspect.PrefixOf(pod) == inspect.PodPrefix(e.ds.Name) {
+		if v, ok := newest(e.events.ofPod[pod], event.evicts); ok && inspect.PrefixOf(pod) == inspect.PodPrefix(e.ds.Name) {
 			found = append(found, v)
 		}
 	}
-	return append(largestFirst(inspect.GroupBy(found, (*event).reporter)), nil)[0]
+	if len(found) == 0 {
+		return nil
+	}
+	return largestFirst(inspect.GroupBy(found, (*event).reporter))[0]
 }
 
 // isChurnRecent reports whether a pod or an event is new enough for churn to be going on. Clients delay frequent events.

@@ -67,7 +67,7 @@ func FromPlan(s daemonset.Snapshot, p daemonset.Plan, o Options) Report {
 		e.progresses = e.progresses || e.incomplete > 0
 	}
 	e.compareNodes()
-	e.addNodeKinds()
+	e.addLeavingOrVirtual()
 	e.sort()
 	if p, ok := e.churn(); ok {
 		e.report.Problems, e.churns = append(e.report.Problems, p), true

@@ -13,7 +13,7 @@ import (
 var (
 	// varying matches what differs between two reports of one fault: times, counts, IDs and addresses.
 	varying = regexp.MustCompile(`\d{4}-\d\d-\d\dT[\d:.]+Z|\d+ (time|restart)s?|back-off \S+|pod=\S+|[0-9a-f-]{32,}|\d+(\.\d+){3}(:\d+)?`)
-	name    = regexp.MustCompile(`[[:alnum:]]([[:alnum:].-]*[[:alnum:]])?`)
+	word    = regexp.MustCompile(`[[:alnum:]]([[:alnum:].-]*[[:alnum:]])?`)
 )
 
 // Grouped combines the problems that differ only in their node, pod, times and counts. The first group of each label precedes
@@ -32,11 +32,11 @@ func Grouped(problems []Problem) [][]Problem {
 }
 
 func (p *Problem) groupKey() string {
-	text := name.ReplaceAllStringFunc(strings.Join([]string{p.Text, p.Evidence, p.Next}, "\n"), func(word string) string {
-		if word == p.Node || word == p.Pod {
+	text := word.ReplaceAllStringFunc(strings.Join([]string{p.Text, p.Evidence, p.Next}, "\n"), func(name string) string {
+		if name == p.Node || name == p.Pod {
 			return ""
 		}
-		return word
+		return name
 	})
 	return p.Label() + strconv.FormatBool(p.Overdue) + varying.ReplaceAllString(text, "")
 }

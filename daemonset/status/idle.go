@@ -1,6 +1,7 @@
 package status
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -18,15 +19,26 @@ func (e *evaluation) idleController() Problem {
 	p := Problem{Cause: ControllerIdle, Overdue: true}
 	switch stored := &e.ds.Status; {
 	case stored.ObservedGeneration >= e.ds.Generation:
-		p.Since, p.Text = e.uncountedSince(), "the stored status still counts "+plain.Count(int(stored.DesiredNumberScheduled), "node")
+		p.Since, p.Text = e.uncountedSince(), fmt.Sprintf("the status of the DaemonSet still counts %s, but %d are eligible",
+			plain.Count(int(stored.DesiredNumberScheduled), "node"), e.report.Counts.Desired)
 	case stored.ObservedGeneration == 0: // a later change of the spec has no reliable time
 		p.Since, p.Text = e.ds.CreationTimestamp.Time, "the controller has never observed the DaemonSet"
 	}
-	if kind := e.plan.Owner.Kind; p.Since.IsZero() || e.isRecent(p.Since) || kind != "" && kind != string(daemonset.DaemonSetKind) {
+	if kind := e.plan.Owner.Kind; p.Since.IsZero() || e.lastSeen().Sub(p.Since) <= e.options.Deadline || kind != "" && kind != string(daemonset.DaemonSetKind) {
 		return Problem{}
 	}
 	p.Next = "Check that kube-controller-manager, or the program that replaces its DaemonSet controller, runs and has a leader. Then read its log."
 	return p
+}
+
+// lastSeen returns the last heartbeat of a node, or else the time of the snapshot. An old dump shows no idle time after its end.
+func (e *evaluation) lastSeen() (last time.Time) {
+	for _, node := range e.snapshot.Objects.Nodes {
+		if node != nil && kube.ReadyCondition(node) != nil {
+			last = kube.Later(last, kube.ReadyCondition(node).LastHeartbeatTime.Time)
+		}
+	}
+	return kube.Earlier(last, e.snapshot.Now)
 }
 
 // uncountedSince returns since when there are more eligible nodes than the stored status counts; zero if that is unknown.

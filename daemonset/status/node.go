@@ -7,18 +7,18 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 )
 
-// addNodeKinds adds that a node is being removed or virtual, because the usual advice is in vain there.
+// addLeavingOrVirtual adds that a node is being removed or virtual, because the usual advice is in vain there.
 // A container that the kubelet cannot pull or create, or that runs and fails, says more than the node does.
-func (e *evaluation) addNodeKinds() {
+func (e *evaluation) addLeavingOrVirtual() {
 	var onVirtual []*Problem
 	for i := range e.report.Problems {
 		p := &e.report.Problems[i]
 		switch node := e.Nodes[p.Node]; {
 		case node == nil, e.isNormal(p), !slices.Contains([]Cause{NodeDown, StillTerminating, NoRoom, Failing, Unscheduled, NotStarted}, p.Cause):
-		case inspect.Removal(node) != "":
-			p.note("", "the node has "+inspect.Removal(node))
-			p.Reason, p.Next = "NodeLeaving", inspect.RemovalAdvice+" See the node: "+e.commands(p).node
-		case inspect.Virtual(node) != "" && dependsOnNode(p.Cause) && e.differences[p.Node] == nil:
+		case inspect.RemovalSign(node) != "":
+			p.note("NodeLeaving", "the node has "+inspect.RemovalSign(node))
+			p.Next = inspect.RemovalAdvice + " See the node: " + e.commands(p).node
+		case inspect.VirtualSign(node) != "" && dependsOnNode(p.Cause) && e.differences[p.Node] == nil:
 			onVirtual = append(onVirtual, p)
 		}
 	}
@@ -26,12 +26,12 @@ func (e *evaluation) addNodeKinds() {
 		return
 	}
 	for _, p := range onVirtual {
-		p.note("VirtualNode", "the node is virtual, because it has "+inspect.Virtual(e.Nodes[p.Node]))
+		p.note("VirtualNode", "the node is virtual, because it has "+inspect.VirtualSign(e.Nodes[p.Node]))
 		p.Next = "Virtual nodes run no daemons. Exclude them with a node affinity, or do not tolerate their taint."
 	}
 }
 
 func (e *evaluation) worksOnVirtual(report daemonset.NodeReport) bool {
 	node := e.Nodes[report.Name]
-	return node != nil && isAvailable(&report) && inspect.Virtual(node) != ""
+	return node != nil && isAvailable(&report) && inspect.VirtualSign(node) != ""
 }

@@ -86,11 +86,12 @@ func TestWhoDeletes(t *testing.T) {
 	managedBy := func(name string) []group {
 		return []group{nodes(2, onDelete(func(m *metav1.ObjectMeta) { m.Labels = map[string]string{"app.kubernetes.io/managed-by": name} }))}
 	}
-	inventory, driver := metav1.OwnerReference{Kind: "Bundle", Name: "all"}, metav1.OwnerReference{Kind: "Driver", Name: "gpus", Controller: ptr.To(true)}
+	inventory, driver := metav1.OwnerReference{APIVersion: "example.com/v1", Kind: "Bundle", Name: "all"}, metav1.OwnerReference{Kind: "Driver", Name: "gpus", Controller: ptr.To(true)}
 	checkAnswers(t, "on-delete.txt", []answer{
-		{"controller", owners(inventory, driver), "^WaitingForDelete.*Driver gpus probably deletes", "must delete"},
-		{"other owner", owners(inventory), "Bundle all probably deletes", "must delete"},
-		{"only a label", managedBy("gpu-operator"), "gpu-operator probably deletes", "must delete"},
+		{"controller", owners(inventory, driver), "^WaitingForDelete.*Driver gpus owns this DaemonSet", "must delete"},
+		{"other owner", owners(inventory), "Bundle all owns this DaemonSet", "must delete"},
+		{"anchor for garbage collection", owners(metav1.OwnerReference{APIVersion: "v1", Kind: "ConfigMap"}), "must delete", "operator"},
+		{"only a label", managedBy("gpu-operator"), "gpu-operator owns this DaemonSet", "must delete"},
 		{"Helm", managedBy("Helm"), "a user must delete .* one at a time", "operator"},
 	})
 }
@@ -135,6 +136,11 @@ func TestIdleController(t *testing.T) {
 		{"never observed", report(selects("agent", "on"), stored(0, 0)), idle},
 		{"the change can be new", report(same, func(o *daemonset.Objects) { o.DaemonSet.Generation = 2 }), works},
 		{"new DaemonSet", report(same, stored(0, 0), func(o *daemonset.Objects) { o.DaemonSet.CreationTimestamp = ago(minute) }), works},
+		{"the dump is old", report(same, func(o *daemonset.Objects) {
+			for _, node := range o.Nodes {
+				node.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: "True", LastHeartbeatTime: ago(29 * minute)}}
+			}
+		}), works},
 		{"new node", report(same, newNode), works},
 		{"the label can be new", report(selects("agent", "on")), works},
 		{"a taint can have just gone", report(func(s *corev1.PodSpec) { s.Tolerations[0].Effect = corev1.TaintEffectNoExecute }), works},
@@ -178,6 +184,7 @@ func TestSharedClaim(t *testing.T) {
 	assert.Contains(t, next(claim, 1, unschedulable("1 node(s) had volume node affinity conflict")), shared)
 	assert.Contains(t, next(claim, 1, unschedulable("node has pod using PersistentVolumeClaim with the same name and ReadWriteOncePod access mode")), shared)
 	assert.NotContains(t, next(claim, 2, stuck, attached), shared, "two nodes use the claim")
+	assert.NotContains(t, next(claim, 1, stuck, eventOnPod("FailedCreatePodSandBox: address already in use")), shared)
 	assert.NotContains(t, next(claim, 0, stuck), shared, "nothing points at the claim")
 	assert.NotContains(t, next(claim, 1, stuck, eventOnPod("FailedMount: MountVolume.SetUp failed: access denied")), shared)
 	assert.NotContains(t, next(corev1.VolumeSource{Ephemeral: &corev1.EphemeralVolumeSource{}}, 1, stuck, attached), "share")
@@ -199,10 +206,10 @@ func TestEqualFaults(t *testing.T) {
 		{
 			"one fault",
 			[]group{nodes(30, says("NODE denies POD: tcp 10.0.0.N:443")), nodes(1, outOfMemory)},
-			`\(for 60m\).*\n +the same on 30 nodes \(n0000, .* and 25 more\)(?s).*OOMKilled`, "(?s)denies.*denies",
+			`\(for 60m\).*\n +affected: 30 nodes \(n0000, .* and 25 more\)(?s).*OOMKilled`, "(?s)denies.*denies",
 		},
-		{"two errors", []group{nodes(2, says("status 401")), nodes(1, says("status 404"))}, "(?s)401.*on 2 nodes.*404", "on 3 nodes \\("},
-		{"many variants", []group{nodes(12, says("error N")), nodes(1, outOfMemory)}, "(?s)OOMKilled.*and 3 more problems", "the same"},
+		{"two errors", []group{nodes(2, says("status 401")), nodes(1, says("status 404"))}, "(?s)401.*affected: 2 nodes.*404", "affected: 3"},
+		{"many variants", []group{nodes(12, says("error N")), nodes(1, outOfMemory)}, "(?s)OOMKilled.*and 3 more problems", "affected"},
 	})
 	r, err := status.FromSnapshot(cluster(t, nodes(30, says("denied"))), status.Options{})
 	require.NoError(t, err)

@@ -106,6 +106,7 @@ func TestPast(t *testing.T) {
 		{"the scheduler preempts", churns(evicted, removedPods(9, "agent", "default-scheduler", "Preempted: by a pod")), churn, "why default-scheduler evicts"},
 		{"a single eviction", churns(removedPods(1, "agent", "vpa-updater", "EvictedByVPA")), churn, "Find what deletes"},
 		{"evictions of a Deployment", churns(removedPods(9, "agent-api-5d", "vpa-updater", "EvictedByVPA")), churn, "Find what deletes"},
+		{"words in names", churns(removedPods(9, "agent", "default-scheduler", "Scheduled: assigned node-termination-handler to drain-1")), churn, "Find what deletes"},
 		{"no preemption", churns(removedPods(9, "agent", "default-scheduler", "FailedScheduling: preemption is not helpful")), churn, "Find what deletes"},
 		{"revoked evictions", churns(removedPods(9, "agent", "taint-eviction-controller", "TaintManagerEviction: Cancelling deletion")), churn, "Find what deletes"},
 		{"the controller deletes far more", churns(evicted, ownerEvent("SuccessfulDelete", 0, minute), times(35, 2*time.Hour)), churn, "Find what deletes"},

@@ -61,15 +61,18 @@ var volumeTaken = regexp.MustCompile(`(?i)multi-attach|already (exclusively )?(a
 // addClaim finds a claim that all pods share, although its volume serves only one node. The event about that is not repeated,
 // and expires. It is therefore enough that a single pod works, while this one waits without another error.
 func (e *evaluation) addClaim(p *Problem) {
-	volumes := inspect.Template(e.ds, &e.plan).Spec.Volumes
-	i := slices.IndexFunc(volumes, func(v corev1.Volume) bool { return v.PersistentVolumeClaim != nil })
-	if i < 0 || e.writes.working > 1 || p.Cause == NotReady {
-		return
+	var claims []string
+	for _, v := range inspect.Template(e.ds, &e.plan).Spec.Volumes {
+		if v.PersistentVolumeClaim != nil {
+			claims = append(claims, v.PersistentVolumeClaim.ClaimName)
+		}
 	}
-	silent := p.Evidence == "" || p.Reason == "FailedMount" && !strings.Contains(p.Evidence, "MountVolume.")
-	if volumeTaken.MatchString(p.Text+p.Evidence) || e.writes.working == 1 && silent && strings.Contains(p.Text, "ContainerCreating") {
-		p.Next = "All pods share the claim " + plain.Clip(volumes[i].PersistentVolumeClaim.ClaimName) + ". If it is ReadWriteOnce, only one node can use it. " +
-			"Then give each pod its own volume (hostPath, emptyDir or ephemeral), or use a claim with ReadWriteMany. The data does not move with that."
+	aboutVolume := slices.Contains([]string{"FailedMount", "FailedAttachVolume", "FailedMapVolume", "Unschedulable"}, p.Reason)
+	silent := p.Evidence == "" && strings.Contains(p.Text, "ContainerCreating") || p.Reason == "FailedMount" && !strings.Contains(p.Evidence, "MountVolume.")
+	taken := aboutVolume && volumeTaken.MatchString(p.Text+p.Evidence) || silent && e.writes.working == 1
+	if taken && len(claims) > 0 && e.writes.working <= 1 {
+		p.Next = "All pods share the claim " + plain.Clip(strings.Join(claims, " and the claim ")) + ". Only one node can use a claim with ReadWriteOnce. " +
+			"For such a claim, use ReadWriteMany, or give each pod its own volume (hostPath, emptyDir or ephemeral). The new volumes start empty."
 	}
 }
 

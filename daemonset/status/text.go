@@ -14,10 +14,15 @@ import (
 // Describe returns a report as text for people and golden files. Programs should read the fields. The text lists the
 // given number of problems, and as many left-out nodes for each reason. A negative number lists all.
 func Describe(r Report, problems int) string {
-	title := fmt.Sprintf("%s (%s): %s", r.Phase, r.Activity, r.Message)
-	return describe(r, title, slices.Collect(slices.Chunk(r.Problems, 1)), problems, func(p []Problem) []string {
-		return []string{p[0].details(time.Time{})}
-	})
+	lines := overview(r, fmt.Sprintf("%s (%s): %s", r.Phase, r.Activity, r.Message), problems)
+	for i, p := range r.Problems {
+		if i == problems {
+			lines.Add(1, "and "+plain.Count(len(r.Problems)-i, "more problem"))
+			break
+		}
+		lines.Add(1, p.details(time.Time{}))
+	}
+	return lines.String()
 }
 
 // DescribeCauses is like [Describe], but begins with the headline, and lists equal problems once, with their duration, the
@@ -30,13 +35,20 @@ func DescribeCauses(r Report, problems int) string {
 	if problems < 0 {
 		names = -1
 	}
-	return describe(r, title+cmp.Or(r.Headline, r.Message), Grouped(r.Problems), problems, func(equal []Problem) []string {
-		lines := equal[0].lines(r.At)
-		if len(equal) > 1 {
-			lines = slices.Insert(lines, 1, "  the same on "+plain.Nodes(nodesOf(equal), names))
+	lines, groups := overview(r, title+cmp.Or(r.Headline, r.Message), problems), Grouped(r.Problems)
+	for i, equal := range groups {
+		if i == problems {
+			lines.Add(1, "and "+plain.Count(len(slices.Concat(groups[i:]...)), "more problem"))
+			break
 		}
-		return lines
-	})
+		for j, line := range equal[0].lines(r.At) {
+			lines.Add(1, line)
+			if j == 0 && len(equal) > 1 {
+				lines.Add(2, "affected: "+plain.Nodes(nodesOf(equal), names))
+			}
+		}
+	}
+	return lines.String()
 }
 
 // Lines returns the problem as text for people. The evidence and the next step follow the first line, and are indented.
@@ -54,8 +66,9 @@ func (p Problem) lines(now time.Time) []string {
 	return lines
 }
 
-func describe(r Report, title string, groups [][]Problem, limit int, linesOf func([]Problem) []string) string {
-	var lines plain.Lines
+// overview returns the lines before the problems.
+func overview(r Report, title string, limit int) *plain.Lines {
+	lines := &plain.Lines{}
 	lines.Add(0, title)
 	lines.Add(1, r.Counts.text())
 	for _, w := range r.Waits {
@@ -66,16 +79,7 @@ func describe(r Report, title string, groups [][]Problem, limit int, linesOf fun
 			lines.Add(1, "left out: "+string(g.Reason)+": "+plain.Nodes(g.Nodes, limit))
 		}
 	}
-	for i, equal := range groups {
-		if i == limit {
-			lines.Add(1, "and "+plain.Count(len(slices.Concat(groups[i:]...)), "more problem"))
-			break
-		}
-		for _, line := range linesOf(equal) {
-			lines.Add(1, line)
-		}
-	}
-	return lines.String()
+	return lines
 }
 
 // text returns the counts that kubectl rollout status uses, and the others if they are not 0.
@@ -190,9 +194,6 @@ func (e *evaluation) message(causes []string) string {
 	parts = append(parts, e.warnings()...)
 	if r.ObservedGeneration < r.Generation {
 		parts = append(parts, fmt.Sprintf("the controller has not observed generation %d yet", r.Generation))
-		if e.writes.idle.Cause != "" {
-			parts = append(parts, "check that kube-controller-manager runs")
-		}
 	}
 	return strings.Join(parts, "; ")
 }

@@ -24,7 +24,6 @@ type writes struct {
 	lastPod        time.Time       // when the last pod was created or patched
 	working        int             // ready updated pods
 	recentPods     []*corev1.Pod   // see isChurnRecent
-	idle           Problem         // see idleController
 	create, remove Problem         // refusals without their node; the cause is empty if there is none
 }
 
@@ -50,15 +49,16 @@ func (e *evaluation) readWrites() {
 			if r.Health == rollout.NotReady {
 				continue
 			}
-			if w.working++; e.rollingOut {
+			w.working++
+			if e.rollingOut {
 				w.lastProgress = kube.Later(w.lastProgress, inspect.Condition(pod, corev1.PodReady).LastTransitionTime.Add(minReady))
 			}
 		}
 	}
 	w.lastPod, w.lastProgress = created, kube.Later(w.lastProgress, created)
-	w.idle = e.idleController()
-	w.create = cmp.Or(e.refusal(CreateRefused, "FailedCreate", "SuccessfulCreate", created), w.idle)
-	w.remove = cmp.Or(e.refusal(DeleteRefused, "FailedDelete", "SuccessfulDelete", created), w.idle)
+	idle := e.idleController()
+	w.create = cmp.Or(e.refusal(CreateRefused, "FailedCreate", "SuccessfulCreate", created), idle)
+	w.remove = cmp.Or(e.refusal(DeleteRefused, "FailedDelete", "SuccessfulDelete", created), idle)
 }
 
 // rollbackTime estimates when a revision of the given age became current again, or returns zero. A rollback stores no time.

@@ -3,28 +3,27 @@ package inspect
 // This file says who owns a DaemonSet or a node, so that advice does not work against that owner.
 
 import (
-	"cmp"
 	"regexp"
 	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 )
 
-// RemovalAdvice is for a node with a [Removal].
+// RemovalAdvice is for a node with a [RemovalSign].
 const RemovalAdvice = "The node is being removed, so it needs no repair and no pod. If it stays, check the program that removes it."
 
 // removalTaint matches the taints of the cluster autoscaler, Karpenter, and the handlers for ending machines of AWS and Google.
-var removalTaint = regexp.MustCompile(`(?i)tobedeleted|/disrupt(ed|ion)$|node-termination|terminating`)
+var removalTaint = regexp.MustCompile(`(?i)tobedeleted|/disrupt(ed|ion)$|/spot-itn$|(node|lifecycle)-termination$`)
 
 // Operator names the owner of a DaemonSet, such as "DriverSet gpus". It is empty if there is none. A deploy tool is no owner.
 func Operator(ds *appsv1.DaemonSet) string {
-	if len(ds.OwnerReferences) > 0 {
-		owner := cmp.Or(metav1.GetControllerOfNoCopy(ds), &ds.OwnerReferences[0])
-		return plain.Clip(owner.Kind + " " + owner.Name)
+	for _, owner := range ds.OwnerReferences { // an object of Kubernetes, such as a ConfigMap, only serves garbage collection
+		if owner.Controller != nil && *owner.Controller || len(ds.OwnerReferences) == 1 && strings.Contains(owner.APIVersion, ".") {
+			return plain.Clip(owner.Kind + " " + owner.Name)
+		}
 	}
 	if manager := ds.Labels["app.kubernetes.io/managed-by"]; strings.HasSuffix(manager, "-operator") {
 		return plain.Clip(manager)
@@ -34,11 +33,11 @@ func Operator(ds *appsv1.DaemonSet) string {
 
 // OperatorDeletes is the advice for outdated pods with OnDelete. Operators use that strategy to prepare each node first.
 func OperatorDeletes(operator, pods string) string {
-	return "the operator behind " + operator + " probably deletes " + pods + "; check it first, because a delete by hand skips its steps, such as a drain"
+	return operator + " owns this DaemonSet, so an operator probably deletes " + pods + "; check that operator first, because a delete by hand skips its steps, such as a drain"
 }
 
-// Removal returns what shows that a node is being removed; empty if nothing does. A cordon or a soft taint does not show it.
-func Removal(node *corev1.Node) string {
+// RemovalSign returns what shows that a node is being removed; empty if nothing does. A cordon or a soft taint does not show it.
+func RemovalSign(node *corev1.Node) string {
 	if node.DeletionTimestamp != nil {
 		return "the deletion time " + plain.Time(node.DeletionTimestamp.Time)
 	}
@@ -50,8 +49,8 @@ func Removal(node *corev1.Node) string {
 	return ""
 }
 
-// Virtual returns the taint or label that shows that a node has no machine of its own; empty if there is none.
-func Virtual(node *corev1.Node) string {
+// VirtualSign returns the taint or label that shows that a node has no machine of its own; empty if there is none.
+func VirtualSign(node *corev1.Node) string {
 	for _, t := range node.Spec.Taints {
 		if strings.Contains(t.Key, "virtual-kubelet") || strings.Contains(t.Key, "virtual-node") || t.Value == "fargate" {
 			return "the taint " + plain.Clip(t.ToString())

@@ -2,7 +2,6 @@
 package gate
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -11,7 +10,6 @@ import (
 	"time"
 
 	"github.com/daemonplan/daemonplan/daemonset"
-	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/internal/yamltext"
 	"github.com/daemonplan/daemonplan/placement"
 	"github.com/daemonplan/daemonplan/rollout"
@@ -41,7 +39,7 @@ type Gate struct {
 }
 
 // Sync does the next step on each node. It waits for no pod, so callers repeat it, also after an error, but never in parallel.
-// The error also names nodes that wait or stay cordoned, ignored requests and pods that stay.
+// The error also names nodes that wait, ignored requests and pods that stay.
 func (g Gate) Sync(ctx context.Context, now time.Time) error {
 	nodes, err := g.Client.CoreV1().Nodes().List(ctx, metav1.ListOptions{})
 	if err != nil {
@@ -75,9 +73,8 @@ func (g Gate) Sync(ctx context.Context, now time.Time) error {
 // daemon is the state of the DaemonSet on one node.
 type daemon struct {
 	token   string
-	gated   bool  // the policy and the template allow a request
-	awaited bool  // the node must have a pod, but has no available one
-	overdue error // what to do about a pod that stays unready; nil for others
+	gated   bool // the policy and the template allow a request
+	awaited bool // the node must have a pod, but has no available one
 }
 
 // readDaemons returns the state by node name.
@@ -90,10 +87,10 @@ func (g Gate) readDaemons(ctx context.Context, nodes []corev1.Node, now time.Tim
 	if err != nil {
 		return nil, err
 	}
-	tokens, health, overdue := map[string]string{}, map[string]rollout.Health{}, map[string]error{}
+	tokens, health := map[string]string{}, map[string]rollout.Health{}
 	for i := range pods.Items {
 		if pod := &pods.Items[i]; metav1.IsControlledBy(pod, ds) && pod.DeletionTimestamp == nil {
-			tokens[pod.Spec.NodeName], overdue[pod.Spec.NodeName] = pod.Labels[rollout.RequestLabel], g.checkReady(pod, now)
+			tokens[pod.Spec.NodeName] = pod.Labels[rollout.RequestLabel]
 			// After an update in place, the Ready condition can still describe the old containers.
 			health[pod.Spec.NodeName], _ = rollout.HealthOf(pod, ds.Spec.MinReadySeconds, now)
 		}
@@ -104,20 +101,9 @@ func (g Gate) readDaemons(ctx context.Context, nodes []corev1.Node, now time.Tim
 	matcher, daemons := placement.NewMatcher(&ds.Spec.Template.Spec, placement.Options{ComparisonTolerations: true}), map[string]daemon{}
 	for node := range slices.Values(nodes) {
 		runs := matcher.Decide(&node).ShouldContinueRunning()
-		awaited := runs && health[node.Name] != rollout.Available
-		daemons[node.Name] = daemon{token: tokens[node.Name], gated: named && runs, awaited: awaited, overdue: overdue[node.Name]}
+		daemons[node.Name] = daemon{token: tokens[node.Name], gated: named && runs, awaited: runs && health[node.Name] != rollout.Available}
 	}
 	return daemons, nil
-}
-
-// checkReady returns advice for a held node whose pod stays unready. Only a person knows whether workloads can do without the daemon.
-func (g Gate) checkReady(pod *corev1.Pod, now time.Time) error {
-	ready := cmp.Or(kube.PodCondition(pod, corev1.PodReady), &corev1.PodCondition{LastTransitionTime: pod.CreationTimestamp})
-	if ready.Status == corev1.ConditionTrue || now.Sub(ready.LastTransitionTime.Time) <= rollout.DefaultDeadline {
-		return nil
-	}
-	return fmt.Errorf("stays cordoned until its daemon pod is ready, even if the policy leaves it out. Repair the pod. "+
-		"To accept workloads without the daemon, uncordon the node and remove its label and annotation %s", g.Label)
 }
 
 func (g Gate) heldNodes(nodes []corev1.Node) (names []string) {
@@ -132,12 +118,10 @@ func (g Gate) heldNodes(nodes []corev1.Node) (names []string) {
 func (g Gate) step(ctx context.Context, node *corev1.Node, d daemon) error {
 	mark, ours := node.Annotations[g.Label]
 	switch answer, held := node.Labels[g.Label]; {
-	case d.token == "" && !held && !ours:
-		return nil
-	case d.token == "" && !d.awaited: // the pod is updated, or the request was withdrawn
+	case d.token == "" && (held || ours) && !d.awaited: // the pod is updated, or the request was withdrawn
 		return g.patch(ctx, node, state{cordon: node.Spec.Unschedulable && !ours})
 	case d.token == "":
-		return d.overdue
+		return nil
 	case !node.Spec.Unschedulable:
 		return g.patch(ctx, node, state{answer: rollout.GateWorking, mark: "cordoned", cordon: true})
 	case answer == d.token:

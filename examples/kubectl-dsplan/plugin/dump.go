@@ -5,7 +5,6 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/spf13/cobra"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 )
@@ -29,7 +28,9 @@ func (r *reader) dump(ctx context.Context) error {
 			return err
 		}
 		for _, item := range list.Items {
-			item.SetManagedFields(managersOf(&item))
+			if item.GetKind() != string(daemonset.DaemonSetKind) { // they show who follows its policy, and who has set it
+				item.SetManagedFields(nil)
+			}
 			all.Items = append(all.Items, item)
 		}
 	}
@@ -39,20 +40,4 @@ func (r *reader) dump(ctx context.Context) error {
 	}
 	r.warnf("templates and pods, also those of other namespaces, can contain secrets; read the dump before you share it")
 	return printer.PrintObj(all, r.Out)
-}
-
-// managersOf returns the managed fields that show who follows the policy of a DaemonSet, and who has set it. It is nil for other kinds.
-func managersOf(item *unstructured.Unstructured) (managers []metav1.ManagedFieldsEntry) {
-	if item.GetKind() != string(daemonset.DaemonSetKind) {
-		return nil
-	}
-	for _, m := range item.GetManagedFields() {
-		if m.Subresource == "status" {
-			m.FieldsType, m.FieldsV1 = "", nil
-		} else if m.FieldsV1 == nil {
-			continue
-		}
-		managers = append(managers, m)
-	}
-	return managers
 }

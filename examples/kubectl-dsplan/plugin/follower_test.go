@@ -29,7 +29,8 @@ func TestStockControllerIgnoresPolicy(t *testing.T) {
 
 	out, _ = askServer(t, server, "dump", "agent", "-n", "demo")
 	assert.Contains(t, out, "manager: kube-controller-manager")
-	assert.NotRegexp(t, "helm|fieldsV1", out)
+	assert.Contains(t, out, "manager: helm", "diff needs to know who has set the policy")
+	assert.Equal(t, 1, strings.Count(out, "managedFields:"), "only the DaemonSet keeps them")
 }
 
 func TestLiveClusterHasNoGaps(t *testing.T) {

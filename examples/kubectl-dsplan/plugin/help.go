@@ -45,8 +45,7 @@ Exit status with --watch:
   1  an error, the DaemonSet was deleted, or the API server is unreachable at the start or at the timeout
   2  wrong usage
   3  the update is still unfinished after --timeout
-  4  stalled or rejected, or an update with a rollout policy returned to the stable revision during the watch;
-     also outdated pods under OnDelete, if a key of our annotations is misspelled or misplaced`
+  4  stalled, rejected or rolled back during the watch, or a misspelled annotation leaves pods outdated`
 
 	simulateHelp = `. A SHARE is a number from 0 to 1.
 

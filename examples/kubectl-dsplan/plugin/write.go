@@ -88,7 +88,7 @@ func (w *writer) change(ctx context.Context, name string, decide decision) error
 	return nil
 }
 
-// snapshot reads the DaemonSet by itself, because a listing drops its managed fields. No decision needs events.
+// snapshot reads the DaemonSet by itself, because a listing replaces its unknown fields. No decision needs events.
 func (w *writer) snapshot(ctx context.Context, name string) (daemonset.Snapshot, error) {
 	ds, err := w.getDaemonSet(ctx, name)
 	if err != nil {

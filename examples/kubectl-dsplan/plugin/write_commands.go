@@ -37,11 +37,11 @@ func (a *app) writeCommands() []*cobra.Command {
 // revisionCommand returns a command that can name its revision.
 func (a *app) revisionCommand(verb, short string, decide func(daemonset.Snapshot, string) (control.Change, error)) *cobra.Command {
 	w := &writer{app: a, nodesOptional: true}
-	return w.expecting(verb+" NAME [HASH]", short, "the revision is empty; want HASH", decide)
+	return w.commandWithRevision(verb+" NAME [HASH]", short, "the revision is empty; want HASH", decide)
 }
 
-// expecting returns a command whose optional second argument names a revision or an attempt.
-func (w *writer) expecting(use, short, ifEmpty string, decide func(daemonset.Snapshot, string) (control.Change, error)) *cobra.Command {
+// commandWithRevision returns a command whose optional second argument names a revision or an attempt.
+func (w *writer) commandWithRevision(use, short, ifEmpty string, decide func(daemonset.Snapshot, string) (control.Change, error)) *cobra.Command {
 	cmd := w.command(use, short, func(ctx context.Context, args []string) error {
 		expected := strings.Join(args[1:], "")
 		if len(args) > 1 && expected == "" { // an unset variable in a script must not select any of them
@@ -55,7 +55,7 @@ func (w *writer) expecting(use, short, ifEmpty string, decide func(daemonset.Sna
 
 func (a *app) approveCommand() *cobra.Command {
 	w := &writer{app: a}
-	cmd := w.expecting("approve NAME [HASH[/NUMBER]]", "Approve the attempt that awaits approval", "the attempt is empty; want HASH/NUMBER", control.Approve)
+	cmd := w.commandWithRevision("approve NAME [HASH[/NUMBER]]", "Approve the attempt that awaits approval", "the attempt is empty; want HASH/NUMBER", control.Approve)
 	cmd.Long = cmd.Short + ".\n\nWith HASH/NUMBER, approve only that attempt, even before its first stage is complete. --dry-run shows the current attempt." +
 		"\nWith the HASH that status prints, approve only that revision, and not in advance."
 	return cmd

@@ -43,7 +43,8 @@ func (r *run) addNotes(s *dump.Cluster) {
 
 // useTimeOf sets the planning time for "-now dump".
 func (r *run) useTimeOf(s *dump.Cluster, name string) {
-	switch r.reportNoTime = nil; {
+	r.reportNoTime = nil
+	switch {
 	case !r.nowFromDump:
 	case s.Time().IsZero():
 		r.reportNoTime = sync.OnceFunc(func() {
@@ -54,7 +55,7 @@ func (r *run) useTimeOf(s *dump.Cluster, name string) {
 	}
 }
 
-// lacksTime reports the error if "-now dump" has found no time. Commands ask last, because a time helps against no other error.
+// lacksTime reports the error if "-now dump" has found no time. Commands ask last, so that other errors are reported first.
 func (r *run) lacksTime() bool {
 	if r.reportNoTime != nil {
 		r.reportNoTime()
