@@ -20,7 +20,7 @@ func TestMisspelledKeys(t *testing.T) {
 	for want, keys := range map[string][]string{
 		policy.Annotation: {
 			"daemonplan.dev/rolout-policy", "daemonplan.dev/rollout_policy", "daemonplan.dev/RolloutPolicy", "daemonplan.dev/rollout-policies",
-			"daemonplan.dev/policy", "daemonplan.io/rollout-policy", "deamonplan.io/rollout-policy", "DaemonPlan.dev/rollout-policy",
+			"daemonplan.dev/policy", "daemonplan.dev/rollout-strategy", "daemonplan.io/rollout-policy", "deamonplan.io/rollout-policy", "DaemonPlan.dev/rollout-policy",
 			"daemonplan/rollout-policy", "dsplan.dev/rollout-policy", "daemonplan.dev.rollout-policy", "rollout-policy",
 		},
 		policy.PausedAnnotation:   {"daemonplan.dev/pause", "daemonplan.dev/pasued", "daemonplan.io/paused"},
@@ -39,7 +39,7 @@ func TestMisspelledKeys(t *testing.T) {
 			if want == "" {
 				assert.Empty(t, got, key)
 			} else {
-				assert.Equal(t, []string{`the annotation "` + key + `" has no effect; did you mean the annotation ` + want + " of the DaemonSet?"}, got)
+				assert.Equal(t, []string{`the annotation "` + key + `" has no effect; did you mean the annotation ` + want + " of the DaemonSet? Then correct it before you delete a pod by hand."}, got)
 			}
 		}
 	}

@@ -30,7 +30,8 @@ func PolicyTypos(o daemonset.Objects, text string) []string {
 		for _, key := range slices.Sorted(maps.Keys(values)) {
 			for _, known := range []string{policy.Annotation, policy.PausedAnnotation, policy.ApprovedAnnotation} {
 				if resembles(key, known) && values[key] != ds.Annotations[known] { // kustomize copies annotations to the template
-					found = append(found, fmt.Sprintf("the %s %.100q has no effect; did you mean the annotation %s of the DaemonSet?", places[i], key, known))
+					found = append(found, fmt.Sprintf("the %s %.100q has no effect; did you mean the annotation %s of the DaemonSet? "+
+						"Then correct it before you delete a pod by hand.", places[i], key, known))
 				}
 			}
 		}
@@ -46,7 +47,8 @@ func resembles(key, known string) bool {
 	prefix, name := letters(strings.ToLower(key[:slash])), letters(strings.ToLower(key[slash:]))
 	_, want, _ := strings.Cut(letters(known), "/")
 	isOurs := strings.Contains(prefix, project) || strings.HasPrefix(prefix, "dsplan") || editDistance(fmt.Sprintf("%.10s", prefix), project) <= 2
-	isClose := editDistance(name, want) <= 2+len(want)/8 || len(name) >= 5 && strings.Contains(want, name)
+	isClose := editDistance(name, want) <= 2+len(want)/8 || len(name) >= 5 && strings.Contains(want, name) ||
+		known == policy.Annotation && strings.HasPrefix(name, "rollout") && key != daemonset.RecordAnnotation
 	lacksPrefix := prefix == "" && name == want && known == policy.Annotation // the other names are common words
 	return key != rollout.PassedLabel && (isOurs && isClose || lacksPrefix || editDistance(letters(key), letters(known)) <= 2)
 }

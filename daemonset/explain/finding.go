@@ -103,7 +103,7 @@ func taintOwner(key string) (owner, when string) {
 	case corev1.TaintNodeNotReady:
 		return "Kubernetes removes the taint when the node is ready.", meanwhile
 	case corev1.TaintNodeUnreachable:
-		return "Kubernetes removes the taint when the kubelet reports the status of the node again.", meanwhile
+		return "Kubernetes removes the taint when the kubelet reports the status of the node again. Until then, no pod can start there.", ""
 	case corev1.TaintNodeUnschedulable:
 		return "Someone has cordoned the node. The taint goes when they end their maintenance.", meanwhile
 	case corev1.TaintNodeMemoryPressure, corev1.TaintNodeDiskPressure, corev1.TaintNodePIDPressure:
@@ -119,7 +119,7 @@ func taintOwner(key string) (owner, when string) {
 	case startTaint.MatchString(key):
 		return "A program probably removes the taint when it has prepared the node. " + checkProgram, meanwhile
 	case fixedNodeKey.MatchString(key), roleKey.MatchString(key):
-		return "Do not remove this taint, because it describes the platform or role of the node.", everywhere
+		return "Do not remove this taint, because it describes the platform or role of the node.", everywhere + ", and works on such nodes"
 	}
 	return "Find out who has set the taint, and why. If it is your own, you can remove it, which lets other pods onto the node too.", everywhere
 }

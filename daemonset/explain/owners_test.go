@@ -13,6 +13,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/explain"
 	"github.com/daemonplan/daemonplan/daemonset/plantest"
+	"github.com/daemonplan/daemonplan/daemonset/simulate"
 	"github.com/daemonplan/daemonplan/daemonset/status"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
 	"github.com/daemonplan/daemonplan/daemonset/summary"
@@ -124,6 +125,9 @@ func TestNoEligibleNodeIsNotCalledComplete(t *testing.T) {
 		r, err := status.FromSnapshot(s, status.Options{})
 		require.NoError(t, err)
 		assert.Equal(t, status.Complete, r.Phase)
+		result, err := simulate.Run(t.Context(), s, simulate.Options{})
+		require.NoError(t, err)
+		assert.Regexp(t, "^outcome +NoEligibleNodes", simulate.Summary(result))
 		assert.Regexp(t, "^NoEligibleNodes", status.DescribeCauses(r, 1))
 		assert.NotContains(t, summary.Progress(r, summary.Options{})+summary.Table([]status.Report{r}, summary.Options{}), "Complete")
 	}

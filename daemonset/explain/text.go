@@ -10,6 +10,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 	"github.com/daemonplan/daemonplan/daemonset/status"
+	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
 // Describe returns an explanation as text for people and golden files. Programs should read the fields.
@@ -51,14 +52,15 @@ func DescribeCauses(groups []Group, names int) string {
 		faults := slices.DeleteFunc(slices.Clone(groups[i].Problems), func(p status.Problem) bool { return p.Next == "" && p.Evidence == "" })
 		for _, equal := range status.Grouped(faults) {
 			var nodes []string
+			since := equal[0].Since
 			for j := range equal {
-				nodes = append(nodes, equal[j].Node)
+				nodes, since = append(nodes, equal[j].Node), kube.Earlier(since, equal[j].Since)
 			}
 			cause := "cause: " + equal[0].Label()
 			if len(groups[i].Nodes) > 1 {
 				cause += " on " + plain.Nodes(slices.Compact(nodes), names)
 			}
-			lines.Add(1, plain.Words(cause, plain.For(equal[0].Since, groups[i].Explanation.At)))
+			lines.Add(1, plain.Words(cause, plain.For(since, groups[i].Explanation.At)))
 			for _, line := range equal[0].Lines() {
 				lines.Add(2, line)
 			}

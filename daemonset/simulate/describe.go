@@ -45,8 +45,12 @@ func summary(r Result, detail, more string) string {
 	if r.restores() {
 		state = "on the stable revision"
 	}
+	outcome := string(r.Outcome)
+	if r.Outcome == Complete && r.Desired == 0 {
+		outcome = "NoEligibleNodes, so Complete"
+	}
 	line("outcome", "%s after %s: %d of %s %s%s, %s, seed %d",
-		r.Outcome, r.Duration, r.Complete, plain.Count(r.Desired, "node"), state, detail, plain.Count(r.Syncs, "sync"), r.Seed)
+		outcome, r.Duration, r.Complete, plain.Count(r.Desired, "node"), state, detail, plain.Count(r.Syncs, "sync"), r.Seed)
 	if r.Rollback != "" {
 		line("rollback", "%s", r.Rollback)
 	}

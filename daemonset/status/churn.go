@@ -49,10 +49,14 @@ func (e *evaluation) churn() (Problem, bool) {
 
 // deletedPods completes the problem if the controller creates pod after pod, although the template and the nodes stay.
 func (e *evaluation) deletedPods(p Problem, creates event, replaced int) (Problem, bool) {
-	if !e.isChurnRecent(creates.last) || e.writes.templateSince.After(e.snapshot.Now.Add(-eventLifetime)) { // a release explains new pods
+	if !e.isChurnRecent(creates.last) {
 		return Problem{}, false
 	}
 	newNodes, newPods := e.createdSince(creates.first)
+	rounds := creates.count / max(newPods, 1)
+	if e.writes.templateSince.After(e.snapshot.Now.Add(-eventLifetime)) { // each release explains a new pod on each node
+		rounds -= int(min(e.ds.Generation, int64(rounds)))
+	}
 	p.Since, p.Text = jsonTime(creates.first), fmt.Sprintf("the controller has created %d pods for %s", creates.count, plain.Count(e.report.Counts.Desired, "node"))
 	p.Next = "Find what deletes the pods, such as an autoscaler, a descheduler, or a label or taint that comes and goes. See the events: " + e.commands(&p).allEvents
 	// A few new pods and many creates also follow from nodes that have left, but the controller deletes no pods there.
@@ -60,10 +64,10 @@ func (e *evaluation) deletedPods(p Problem, creates event, replaced int) (Proble
 	evictions := e.evictions()
 	if last, _ := newest(evictions, event.evicts); len(evictions) >= minSeries && 2*len(evictions) > deleted.count {
 		p.note("", last.reporter()+" has evicted "+plain.Count(len(evictions), "pod")+"; "+last.text())
-		p.Next = "Find out why " + last.reporter() + " evicts the pods. Remove the cause, or configure it to skip this DaemonSet. See the events: " + e.commands(&p).allEvents
+		p.Next = "Find out why " + last.reporter() + " evicts the pods, and remove the cause. An autoscaler or a descheduler can also skip them. See the events: " + e.commands(&p).allEvents
 	}
 	widespread := deletes || 2*replaced > e.report.Counts.Desired
-	return p, widespread && replaced > newNodes && isFast(creates.count/max(newPods, 1), creates.last.Sub(creates.first))
+	return p, widespread && replaced > newNodes && isFast(rounds, creates.last.Sub(creates.first))
 }
 
 // eviction matches the words in the name of a program, a reason or an action that show the removal of a pod.

@@ -121,9 +121,9 @@ func TestFromDaemonSetWithOnDelete(t *testing.T) {
 		want    status.Phase
 		message string
 	}{
-		{"only a user can replace the other pods", numbers{0, 2, 2, 3, 1, 3}, status.WaitingForDelete, "1 of 3 nodes updated, 3 available; a user must delete the outdated pods on 2 nodes, one at a time, because the daemon is down until the new pod is ready"},
+		{"only a user can replace the other pods", numbers{0, 2, 2, 3, 1, 3}, status.WaitingForDelete, "1 of 3 nodes updated, 3 available; unless a program does it, a user must delete the outdated pods on 2 nodes, one at a time, because the daemon is down until the new pod is ready"},
 		{"a deleted pod is being replaced", numbers{0, 2, 2, 3, 1, 2}, status.Progressing, "1 of 3 nodes updated, 2 available"},
-		{"the numbers are old", numbers{0, 2, 1, 3, 3, 3}, status.Progressing, "3 of 3 nodes updated, 3 available; the controller has not observed generation 2 yet"},
+		{"the numbers are old", numbers{0, 2, 1, 3, 3, 3}, status.Progressing, "3 of 3 nodes updated, 3 available; the controller has not observed generation 2 yet; if that lasts, check the controller"},
 		{"all pods were replaced", numbers{0, 2, 2, 3, 3, 3}, status.Complete, "3 of 3 nodes updated, 3 available"},
 	}
 	for _, tt := range tests {
@@ -194,7 +194,7 @@ func TestFromDaemonSetAfterRejection(t *testing.T) {
 		message     string
 	}{
 		{"all pods have returned", `"rejected": ["BAD"]`, v2, false, status.Stalled, "0 of 1 node updated, 1 available; revision BAD is rejected"},
-		{"the conditions are old", `"rejected": ["BAD"]`, v2, true, status.Progressing, "0 of 1 node updated, 1 available; the controller has not observed generation 2 yet"},
+		{"the conditions are old", `"rejected": ["BAD"]`, v2, true, status.Progressing, "0 of 1 node updated, 1 available; the controller has not observed generation 2 yet; if that lasts, check the controller"},
 		{"the deploy tool has gone back", `"rejected": ["BAD"]`, v1, false, status.Complete, "1 of 1 node updated, 1 available; revision BAD is rejected"},
 		{"a rollback", failed, v1, false, status.Complete, "1 of 1 node updated, 1 available; revision BAD failed on a.example, and was undone"},
 		{"an undo without a failure", `"passed": 0`, v1, false, status.Complete, "1 of 1 node updated, 1 available"},

@@ -12,8 +12,9 @@ import (
 
 var (
 	// varying matches what differs between two reports of one fault: times, counts, IDs and addresses.
-	varying = regexp.MustCompile(`\d{4}-\d\d-\d\dT[\d:.]+Z|\d+ (time|restart)s?|back-off \S+|pod=\S+|[0-9a-f-]{32,}|\d+(\.\d+){3}(:\d+)?`)
-	word    = regexp.MustCompile(`[[:alnum:]]([[:alnum:].-]*[[:alnum:]])?`)
+	varying = regexp.MustCompile(`\d{4}-\d\d-\d\dT[\d:.]+Z|\d+ (time|restart)s?|back-off \S+|pod=\S+|` +
+		`kube-api-access-\w+|[0-9a-f-]{32,}|(\d+(\.\d+){3}|\[[0-9a-f]*:[0-9a-f:]+\])(:\d+)?`)
+	word = regexp.MustCompile(`[[:alnum:]]([[:alnum:].-]*[[:alnum:]])?`)
 )
 
 // Grouped combines the problems that differ only in their node, pod, times and counts. The first group of each label precedes

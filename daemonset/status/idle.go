@@ -56,7 +56,8 @@ func (e *evaluation) uncountedSince() time.Time {
 	if slices.SortFunc(created, time.Time.Compare); stored >= len(created) {
 		return time.Time{}
 	}
-	return kube.Later(created[stored], e.writes.lastPod)
+	acted, _ := newest(e.events.ofOwner, func(v event) bool { return v.Reason == "SuccessfulCreate" || v.Reason == "SuccessfulDelete" })
+	return kube.Later(created[stored], kube.Later(e.writes.lastPod, acted.last))
 }
 
 // needsOnlyPlatform reports whether an eligible node has always been eligible. Any other label or taint can have changed just now.

@@ -92,6 +92,7 @@ func TestWhoDeletes(t *testing.T) {
 		{"other owner", owners(inventory), "Bundle all owns this DaemonSet", "must delete"},
 		{"anchor for garbage collection", owners(metav1.OwnerReference{APIVersion: "v1", Kind: "ConfigMap"}), "must delete", "operator"},
 		{"only a label", managedBy("gpu-operator"), "gpu-operator owns this DaemonSet", "must delete"},
+		{"only a field manager", []group{nodes(2, onDelete(func(m *metav1.ObjectMeta) { m.ManagedFields = []metav1.ManagedFieldsEntry{{Manager: "gpu-operator"}} }))}, "gpu-operator owns", "must delete"},
 		{"Helm", managedBy("Helm"), "a user must delete .* one at a time", "operator"},
 	})
 }
@@ -145,6 +146,7 @@ func TestIdleController(t *testing.T) {
 		{"the label can be new", report(selects("agent", "on")), works},
 		{"a taint can have just gone", report(func(s *corev1.PodSpec) { s.Tolerations[0].Effect = corev1.TaintEffectNoExecute }), works},
 		{"the controller has just created a pod", report(same, young), works},
+		{"the controller has just deleted a pod", report(same, warning(corev1.ObjectReference{Kind: "DaemonSet", Name: "agent"}, "SuccessfulDelete", 0, 0)), works},
 		{"a refusal says more", report(same, func(o *daemonset.Objects) {
 			warning(corev1.ObjectReference{Kind: "DaemonSet", Name: "agent"}, "FailedCreate: exceeded quota", time.Hour, 0)(o)
 		}), "Stalled CreateRefused (ResourceQuota) on node a"},
@@ -178,7 +180,7 @@ func TestSharedClaim(t *testing.T) {
 	attached := eventOnPod("FailedAttachVolume: Multi-Attach error for volume")
 	const shared = "All pods share the claim state."
 	assert.Contains(t, next(claim, 1, stuck, attached), shared)
-	assert.Contains(t, next(claim, 0, stuck, attached), shared)
+	assert.NotContains(t, next(claim, 0, stuck, attached), shared, "there is only one pod")
 	assert.Contains(t, next(claim, 1, stuck), shared, "the event has expired")
 	assert.Contains(t, next(claim, 1, stuck, eventOnPod("FailedMount: Unable to attach or mount volumes: timed out")), shared)
 	assert.Contains(t, next(claim, 1, unschedulable("1 node(s) had volume node affinity conflict")), shared)
@@ -205,7 +207,7 @@ func TestEqualFaults(t *testing.T) {
 	checkAnswers(t, "groups.txt", []answer{
 		{
 			"one fault",
-			[]group{nodes(30, says("NODE denies POD: tcp 10.0.0.N:443")), nodes(1, outOfMemory)},
+			[]group{nodes(30, says("NODE denies POD: tcp 10.0.0.N:443 [fd00::N]:80 kube-api-access-xN")), nodes(1, outOfMemory)},
 			`\(for 60m\).*\n +affected: 30 nodes \(n0000, .* and 25 more\)(?s).*OOMKilled`, "(?s)denies.*denies",
 		},
 		{"two errors", []group{nodes(2, says("status 401")), nodes(1, says("status 404"))}, "(?s)401.*affected: 2 nodes.*404", "affected: 3"},

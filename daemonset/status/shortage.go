@@ -70,7 +70,7 @@ func (e *evaluation) addClaim(p *Problem) {
 	aboutVolume := slices.Contains([]string{"FailedMount", "FailedAttachVolume", "FailedMapVolume", "Unschedulable"}, p.Reason)
 	silent := p.Evidence == "" && strings.Contains(p.Text, "ContainerCreating") || p.Reason == "FailedMount" && !strings.Contains(p.Evidence, "MountVolume.")
 	taken := aboutVolume && volumeTaken.MatchString(p.Text+p.Evidence) || silent && e.writes.working == 1
-	if taken && len(claims) > 0 && e.writes.working <= 1 {
+	if taken && len(claims) > 0 && e.writes.working <= 1 && e.report.Counts.Desired > 1 {
 		p.Next = "All pods share the claim " + plain.Clip(strings.Join(claims, " and the claim ")) + ". Only one node can use a claim with ReadWriteOnce. " +
 			"For such a claim, use ReadWriteMany, or give each pod its own volume (hostPath, emptyDir or ephemeral). The new volumes start empty."
 	}

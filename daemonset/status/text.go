@@ -193,7 +193,7 @@ func (e *evaluation) message(causes []string) string {
 	}
 	parts = append(parts, e.warnings()...)
 	if r.ObservedGeneration < r.Generation {
-		parts = append(parts, fmt.Sprintf("the controller has not observed generation %d yet", r.Generation))
+		parts = append(parts, fmt.Sprintf("the controller has not observed generation %d yet; if that lasts, check the controller", r.Generation))
 	}
 	return strings.Join(parts, "; ")
 }
@@ -204,7 +204,7 @@ func (e *evaluation) whoDeletes() string {
 	if owner := inspect.Operator(e.ds); owner != "" {
 		return inspect.OperatorDeletes(owner, pods)
 	}
-	return "a user must delete " + pods + ", one at a time, because the daemon is down until the new pod is ready"
+	return "unless a program does it, a user must delete " + pods + ", one at a time, because the daemon is down until the new pod is ready"
 }
 
 // causes returns what the plan changes and what nodes wait for. For a stalled DaemonSet, it returns the oldest overdue

@@ -36,9 +36,9 @@ func TestOrdinaryFiles(t *testing.T) {
 		{give: "diff -f two-daemonsets.yaml -with with-helm-test-pod.yaml", clean: diff + "with-same.yaml", out: "template: unchanged"},
 		{give: policy + "policy-first-line-indented.yaml", status: 2, err: `policy-first-line-indented.yaml: .*line \d`},
 		{give: policy + "-", stdin: textOf(t, "policy-first-line-indented.yaml")[1:], status: 1, out: "1 of 3 nodes complete"},
-		{give: annotated, stdin: annotation("policy-first-line-indented.yaml"), status: 1, out: `(?s)0 of 3 nodes complete.*line \d`},
+		{give: annotated, stdin: annotation("policy-first-line-indented.yaml"), status: 1, out: `(?s)0 of 3 nodes complete.*line \d`, err: "lacks the rollout policy"},
 		{give: policy + "policy-waves-match-nothing.yaml", status: 1, out: `(?s)0 of 3 nodes complete.*NoCanaryNodes`},
-		{give: annotated, stdin: annotation("policy-waves-match-nothing.yaml"), status: 1, out: `(?s)0 of 3 nodes complete.*NoCanaryNodes`},
+		{give: annotated, stdin: annotation("policy-waves-match-nothing.yaml"), status: 1, out: `(?s)0 of 3 nodes complete.*NoCanaryNodes`, err: "lacks the rollout policy"},
 		{
 			give: number + "policy-unquoted-number.yaml", clean: number + "-", stdin: `{waves: [{version: "1.30"}], approval: manual}`,
 			status: 1, out: "1 of 3 nodes complete",

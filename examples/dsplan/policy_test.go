@@ -80,6 +80,11 @@ func TestManifestDropsPolicy(t *testing.T) {
 	assert.Contains(t, runOn(agentWith("RollingUpdate", "agent:v1", annotation), "diff"+with).out, removed, "two manifests")
 	helm := withPods(agentWith("RollingUpdate", "agent:v1", "uid: u, "+strings.Replace(annotation, "{", "{meta.helm.sh/release-name: agent, ", 1)))
 	assert.Regexp(t, `(?s)-> \(removed\).*assumed:.*metadata.annotations.daemonplan.dev/rollout-policy`, runOn(helm, "diff"+with).out, "no managed fields")
+	for _, command := range []string{"diff", "simulate"} {
+		const doubt = "the manifest lacks the rollout policy"
+		assert.Contains(t, runOn(withPods(agentWith("RollingUpdate", "agent:v1", "uid: u, "+annotation)), command+with).err, doubt)
+		assert.NotContains(t, runOn(setBy("helm"), command+with).err, doubt)
+	}
 
 	byHand := setBy("kubectl-annotate, operation: Update")
 	assert.NotContains(t, runOn(byHand, "diff"+with).out, "(removed)")

@@ -4,6 +4,7 @@ package inspect
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -25,8 +26,12 @@ func Operator(ds *appsv1.DaemonSet) string {
 			return plain.Clip(owner.Kind + " " + owner.Name)
 		}
 	}
-	if manager := ds.Labels["app.kubernetes.io/managed-by"]; strings.HasSuffix(manager, "-operator") {
-		return plain.Clip(manager)
+	managers := []string{ds.Labels["app.kubernetes.io/managed-by"]}
+	for _, m := range ds.ManagedFields {
+		managers = append(managers, m.Manager)
+	}
+	if i := slices.IndexFunc(managers, func(name string) bool { return strings.HasSuffix(name, "-operator") }); i >= 0 {
+		return plain.Clip(managers[i])
 	}
 	return ""
 }

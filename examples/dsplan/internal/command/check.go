@@ -102,7 +102,11 @@ func (r *run) manifests(live, with *dump.Cluster, name string) []dump.DaemonSet 
 	for _, note := range notes {
 		r.warn(oneLine(name + ": " + note))
 	}
+	existing := live.DaemonSets()
 	for _, m := range manifests {
+		if r.selects(nameOf(m)) && mayLosePolicy(find(existing, nameOf(m)).Objects.DaemonSet, m.Objects.DaemonSet) {
+			r.warn(oneLine(nameOf(m)) + ": the manifest lacks the rollout policy; only a dump with --show-managed-fields shows whether an apply removes it")
+		}
 		if r.daemonSet == "" && !r.selects(nameOf(m)) {
 			r.warn(fmt.Sprintf("%s: skipping %s, which is not in the namespace %s", name, nameOf(m), namespace))
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/daemonplan/daemonplan/examples/internal/policyword"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 )
 
 // maxPolicyFile ends the reading of a wrong or endless file.
@@ -62,4 +63,10 @@ func (r *run) readPolicy() error {
 	}
 	r.policy, r.policyText = spec.Policy, string(data)+"\n" // an empty file overrides the annotation too
 	return nil
+}
+
+// mayLosePolicy reports whether a manifest lacks the stored policy, and nothing shows who has set that.
+func mayLosePolicy(stored, manifest *appsv1.DaemonSet) bool {
+	return stored != nil && manifest != nil && stored.UID != "" && stored.Annotations[policy.Annotation] != "" && manifest.Annotations[policy.Annotation] == "" &&
+		len(stored.ManagedFields) == 0 && stored.Annotations[corev1.LastAppliedConfigAnnotation] == ""
 }
