@@ -47,10 +47,15 @@ func resembles(key, known string) bool {
 	prefix, name := letters(strings.ToLower(key[:slash])), letters(strings.ToLower(key[slash:]))
 	_, want, _ := strings.Cut(letters(known), "/")
 	isOurs := strings.Contains(prefix, project) || strings.HasPrefix(prefix, "dsplan") || editDistance(fmt.Sprintf("%.10s", prefix), project) <= 2
-	isClose := editDistance(name, want) <= 2+len(want)/8 || len(name) >= 5 && strings.Contains(want, name) ||
-		known == policy.Annotation && strings.HasPrefix(name, "rollout") && key != daemonset.RecordAnnotation
 	lacksPrefix := prefix == "" && name == want && known == policy.Annotation // the other names are common words
-	return key != rollout.PassedLabel && (isOurs && isClose || lacksPrefix || editDistance(letters(key), letters(known)) <= 2)
+	return key != rollout.PassedLabel && key != daemonset.RecordAnnotation &&
+		(isOurs && isCloseName(name, want) || lacksPrefix || editDistance(letters(key), letters(known)) <= 2)
+}
+
+// isCloseName reports whether a name has a typo, is a part of the wanted one, or has its first word.
+func isCloseName(name, want string) bool {
+	return editDistance(name, want) <= 2+len(want)/8 || len(name) >= 5 && strings.Contains(want, name) ||
+		strings.HasPrefix(name, "rollout") && strings.HasPrefix(want, "rollout")
 }
 
 func largePercentages(s *policy.Spec) (found []string) {

@@ -66,6 +66,8 @@ func TestOwnerOfALabel(t *testing.T) {
 		"feature.node.kubernetes.io/pci-10de=false": program,
 		"cloud.google.com/gke-nodepool=pool":        program,
 		"type=web":                                  own,
+		"example.com/compute-type=web":              own,
+		"eks.amazonaws.com/compute-type=auto":       fixed,
 		"role=web":                                  own,
 		"example.com/instance-type=big":             own,
 		"node-role.kubernetes.io/storage=":          own,

@@ -17,7 +17,7 @@ const maxValues = 8
 
 var (
 	// fixedNodeKey matches the keys with which Kubernetes and clouds say what a node is, such as its system or place.
-	fixedNodeKey = regexp.MustCompile(`^(topology|failure-domain\.beta)\.kubernetes\.io/|^virtual-kubelet\.io/|/compute-type$|` +
+	fixedNodeKey = regexp.MustCompile(`^(topology|failure-domain\.beta)\.kubernetes\.io/|^virtual-kubelet\.io/|amazonaws\.com/compute-type$|` +
 		`(^|\.)kubernetes\.io/(os|arch|hostname|windows-build|instance-type|control-?plane|master)$`)
 	// roleKey matches the keys that say what a node is for, or is. Users set them too.
 	roleKey = regexp.MustCompile(`^node-role\.kubernetes\.io/|(^|/)(os|arch|role|control-?plane|master)$`)

@@ -58,8 +58,15 @@ func (e *evaluation) addShortage(p *Problem, pod *corev1.Pod, report *daemonset.
 var volumeTaken = regexp.MustCompile(`(?i)multi-attach|already (exclusively )?(attached|used|in use|being used)|in_?use\b|` +
 	`volume('s)? node affinity|readwriteoncepod`)
 
-// addClaim finds a claim that all pods share, although its volume serves only one node. The event about that is not repeated,
-// and expires. It is therefore enough that a single pod works, while this one waits without another error.
+// lacksSharedVolume reports whether a pod waits for a volume that another node has. The event about that is not repeated, and
+// expires. It is therefore enough that a single pod works, while this one waits without another error.
+func (e *evaluation) lacksSharedVolume(p *Problem) bool {
+	aboutVolume := slices.Contains([]string{"FailedMount", "FailedAttachVolume", "FailedMapVolume", "Unschedulable"}, p.Reason)
+	silent := p.Evidence == "" && strings.Contains(p.Text, "ContainerCreating") || p.Reason == "FailedMount" && !strings.Contains(p.Evidence, "MountVolume.")
+	return aboutVolume && volumeTaken.MatchString(p.Text+p.Evidence) || silent && e.writes.working == 1
+}
+
+// addClaim finds a claim that all pods share, although its volume serves only one node.
 func (e *evaluation) addClaim(p *Problem) {
 	var claims []string
 	for _, v := range inspect.Template(e.ds, &e.plan).Spec.Volumes {
@@ -67,10 +74,7 @@ func (e *evaluation) addClaim(p *Problem) {
 			claims = append(claims, v.PersistentVolumeClaim.ClaimName)
 		}
 	}
-	aboutVolume := slices.Contains([]string{"FailedMount", "FailedAttachVolume", "FailedMapVolume", "Unschedulable"}, p.Reason)
-	silent := p.Evidence == "" && strings.Contains(p.Text, "ContainerCreating") || p.Reason == "FailedMount" && !strings.Contains(p.Evidence, "MountVolume.")
-	taken := aboutVolume && volumeTaken.MatchString(p.Text+p.Evidence) || silent && e.writes.working == 1
-	if taken && len(claims) > 0 && e.writes.working <= 1 && e.report.Counts.Desired > 1 {
+	if len(claims) > 0 && e.writes.working <= 1 && e.report.Counts.Desired > 1 && e.lacksSharedVolume(p) {
 		p.Next = "All pods share the claim " + plain.Clip(strings.Join(claims, " and the claim ")) + ". Only one node can use a claim with ReadWriteOnce. " +
 			"For such a claim, use ReadWriteMany, or give each pod its own volume (hostPath, emptyDir or ephemeral). The new volumes start empty."
 	}

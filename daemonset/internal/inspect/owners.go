@@ -21,8 +21,9 @@ var removalTaint = regexp.MustCompile(`(?i)tobedeleted|/disrupt(ed|ion)$|/spot-i
 
 // Operator names the owner of a DaemonSet, such as "DriverSet gpus". It is empty if there is none. A deploy tool is no owner.
 func Operator(ds *appsv1.DaemonSet) string {
-	for _, owner := range ds.OwnerReferences { // an object of Kubernetes, such as a ConfigMap, only serves garbage collection
-		if owner.Controller != nil && *owner.Controller || len(ds.OwnerReferences) == 1 && strings.Contains(owner.APIVersion, ".") {
+	for _, owner := range ds.OwnerReferences {
+		isCustom := strings.Contains(owner.APIVersion, ".") // other owners, such as a ConfigMap, only serve garbage collection
+		if owner.Controller != nil && *owner.Controller || len(ds.OwnerReferences) == 1 && isCustom {
 			return plain.Clip(owner.Kind + " " + owner.Name)
 		}
 	}

@@ -33,7 +33,7 @@ func (a *app) statusCommand() *cobra.Command {
 	flags.BoolVarP(&s.watches, "watch", "w", false, "show the progress until the DaemonSet is complete or stalled")
 	flags.DurationVar(&s.timeout, "timeout", 0, "end --watch after this time (default: never)")
 	flags.DurationVar(&s.deadline, "deadline", status.DefaultDeadline, "how long a pod can take to become ready before it is overdue")
-	flags.IntVar(&s.problems, "problems", 10, "with -o text, list at most this many pods with problems and left-out nodes, -1 for all")
+	flags.IntVar(&s.problems, "problems", 10, "with -o text, list at most this many different problems and left-out nodes, -1 for all")
 	return s.cmd
 }
 

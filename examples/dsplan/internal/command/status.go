@@ -23,7 +23,7 @@ type statusView struct {
 func runStatus(r *run, args []string) error {
 	v := &statusView{}
 	r.durationVar(&v.options.Deadline, "deadline", status.DefaultDeadline, "how long a pod can take to become ready, or to stop after its grace\nperiod, before it is overdue (default: 10m)")
-	r.IntVar(&v.maxProblems, "problems", 10, "list at most N pods with problems, and N left-out nodes for each reason;\n-1 for all (default: 10)")
+	r.IntVar(&v.maxProblems, "problems", 10, "list at most N different problems, and N left-out nodes for each reason;\n-1 for all (default: 10)")
 	if err := r.parse(args); err != nil {
 		return err
 	}
