@@ -60,7 +60,7 @@ func TestHeldNodeGetsTheLastPlaceBeforeThePartition(t *testing.T) {
 
 // TestSickNodeStaysCordoned follows the advice about a node whose gate waits for a pod that never works.
 func TestSickNodeStaysCordoned(t *testing.T) {
-	const advice = "can stay cordoned until its daemon works"
+	const advice = "can stay cordoned until their daemon works: n03."
 	for reason, images := range map[string][]string{"Sick": {"v1", "v2"}, "Tolerated": {"v2"}} {
 		l := newTimeline(t, 4, 1, "gate: drained, tolerateFailed: 1")
 		l.crashOn(func(node, image string) bool { return node == "n03" && slices.Contains(images, image) })

@@ -11,7 +11,6 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	kjson "k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/apimachinery/pkg/util/strategicpatch"
@@ -81,8 +80,7 @@ func dropAnnotations(stored, written *appsv1.DaemonSet) (_ *appsv1.DaemonSet, as
 	if stored == nil {
 		return nil, nil
 	}
-	_, known := lastApplied(stored)
-	known = known || slices.ContainsFunc(stored.ManagedFields, func(e metav1.ManagedFieldsEntry) bool { return e.Subresource == "" })
+	known := deploytool.IsRecorded(&stored.ObjectMeta)
 	sent, lacks := stored.DeepCopy(), notIn(written.Annotations)
 	maps.DeleteFunc(sent.Annotations, func(key, _ string) bool { return lacks(key) && deploytool.Removes(&stored.ObjectMeta, key) })
 	if key := policy.Annotation; !known && lacks(key) && sent.Annotations[key] != "" && sent.Annotations["meta.helm.sh/release-name"] != "" {

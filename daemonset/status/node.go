@@ -27,7 +27,7 @@ func (e *evaluation) addLeavingOrVirtual() {
 	}
 	for _, p := range onVirtual {
 		p.note("VirtualNode", "the node is virtual, because it has "+inspect.VirtualSign(e.Nodes[p.Node]))
-		p.Next = "Virtual nodes run no daemons. Exclude them with a node affinity in the pod template."
+		p.Next = "Virtual nodes run no daemons. Exclude them with a node affinity in the pod template, which replaces all pods."
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/internal/advice"
 	"github.com/daemonplan/daemonplan/daemonset/internal/condition"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
@@ -35,7 +36,7 @@ const ProgramAnnotation = "daemonplan.dev/steered-by"
 
 // gatePrefix starts the key of a node label, which continues with the name of a DaemonSet and a hash. An operator whose gate is
 // a Go function sets this label while it holds the node.
-const gatePrefix = "gate.daemonplan.dev/"
+const gatePrefix = advice.GoGatePrefix
 
 // IsSteered reports whether a program has steered the DaemonSet, and has not removed its conditions.
 func IsSteered(ds *appsv1.DaemonSet) bool { return condition.IsTrue(ds, Steered) }

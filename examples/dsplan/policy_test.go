@@ -83,6 +83,8 @@ func TestManifestDropsPolicy(t *testing.T) {
 	for _, command := range []string{"diff", "simulate"} {
 		const doubt = "the manifest lacks the rollout policy"
 		assert.Contains(t, runOn(withPods(agentWith("RollingUpdate", "agent:v1", "uid: u, "+annotation)), command+with).err, doubt)
+		onlyStatus := "uid: u, managedFields: [{manager: daemonplan-controller, subresource: status}], " // as in older dumps of the plugin
+		assert.Contains(t, runOn(withPods(agentWith("RollingUpdate", "agent:v1", onlyStatus+annotation)), command+with).err, doubt)
 		assert.NotContains(t, runOn(setBy("helm"), command+with).err, doubt)
 	}
 

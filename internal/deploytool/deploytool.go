@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
@@ -43,6 +44,13 @@ func Of(object *metav1.ObjectMeta, path ...string) string {
 	}
 	slices.Sort(names)
 	return strings.Join(slices.Compact(names), " and ")
+}
+
+// IsRecorded reports whether the object shows who has set its fields, by managed fields or by the last manifest of kubectl apply.
+// The managers of the status do not show that.
+func IsRecorded(object *metav1.ObjectMeta) bool {
+	return object.Annotations[corev1.LastAppliedConfigAnnotation] != "" ||
+		slices.ContainsFunc(object.ManagedFields, func(e metav1.ManagedFieldsEntry) bool { return e.Subresource == "" })
 }
 
 // Removes reports whether the deploy tool removes an annotation if its next manifest lacks it. Server-side apply leaves one that

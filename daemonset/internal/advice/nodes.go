@@ -35,10 +35,7 @@ func (s *Situation) nodesMessage() string {
 			others = append(others, g.Nodes...)
 		}
 	}
-	if s.Held > 0 && s.count(rollout.Sick)+s.count(rollout.Tolerated) > 0 {
-		text.WriteString("A node that the gate holds can stay cordoned until its daemon works. If its workloads can do without the daemon, " +
-			"uncordon it, and remove its label and any annotation " + s.Method.Gate + ". ")
-	}
+	text.WriteString(s.cordonMessage())
 	if len(others) == 0 {
 		return text.String()
 	}
@@ -49,6 +46,24 @@ func (s *Situation) nodesMessage() string {
 		text.WriteString("Delete a pod to retry only if its node is ready. ")
 	}
 	return text.String()
+}
+
+// GoGatePrefix begins the label of a gate that is a Go function. Such a gate releases sick and tolerated nodes by itself.
+const GoGatePrefix = "gate.daemonplan.dev/"
+
+// cordonMessage names the sick and tolerated nodes for which the gate waits in vain. Other held nodes can be in the middle of a drain.
+func (s *Situation) cordonMessage() string {
+	var nodes []string
+	for _, g := range s.NeedHelpBy {
+		if g.Reason == rollout.Sick || g.Reason == rollout.Tolerated {
+			nodes = append(nodes, g.Nodes...)
+		}
+	}
+	if s.Held == 0 || len(nodes) == 0 || strings.HasPrefix(s.Method.Gate, GoGatePrefix) {
+		return ""
+	}
+	return "These nodes can stay cordoned until their daemon works: " + someNames(nodes, mostNeedHelp) +
+		". If their workloads can do without the daemon, uncordon them, and remove the label and the annotation " + s.Method.Gate + ". "
 }
 
 // helpFormat returns the sentences for nodes whose problem has its own remedy; otherwise it is empty.

@@ -111,7 +111,7 @@ func (w *watcher) conclude(report status.Report) (bool, error) {
 		w.exit = live.ExitStatus(status.Stalled)
 		return true, nil // a rollback must not look like a complete update
 	case report.Phase == status.WaitingForDelete && len(dump.PolicyTypos(daemonset.Objects{DaemonSet: w.seen}, "")) > 0:
-		w.warnf("no pod updates, because the strategy is OnDelete and no rollout policy applies; correct the annotation")
+		w.warnf("no pod updates, because the strategy is OnDelete and no rollout policy applies; see the warning about a misspelled key")
 		w.exit = live.ExitStatus(status.Stalled)
 	case last.Revision != "" && last.Revision != report.Revision:
 		w.warnf("the template has changed; now watching the revision %s", report.Revision)

@@ -9,9 +9,9 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset/dump"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
 	"github.com/daemonplan/daemonplan/examples/internal/policyword"
+	"github.com/daemonplan/daemonplan/internal/deploytool"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 	appsv1 "k8s.io/api/apps/v1"
-	corev1 "k8s.io/api/core/v1"
 )
 
 // maxPolicyFile ends the reading of a wrong or endless file.
@@ -68,5 +68,5 @@ func (r *run) readPolicy() error {
 // mayLosePolicy reports whether a manifest lacks the stored policy, and nothing shows who has set that.
 func mayLosePolicy(stored, manifest *appsv1.DaemonSet) bool {
 	return stored != nil && manifest != nil && stored.UID != "" && stored.Annotations[policy.Annotation] != "" && manifest.Annotations[policy.Annotation] == "" &&
-		len(stored.ManagedFields) == 0 && stored.Annotations[corev1.LastAppliedConfigAnnotation] == ""
+		!deploytool.IsRecorded(&stored.ObjectMeta)
 }
