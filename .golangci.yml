@@ -127,7 +127,7 @@ linters:
           files:
             - "$all"
             - "!$test"
-            - "!${config-path}/internal/**" # test support
+            - "!${config-path}/internal/testing/**"
             - "!**/contract/*.go" # tests adapters
             - "!**/plantest/*.go" # serves users' tests
           deny:

@@ -18,7 +18,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/clusterapi"
 	"github.com/daemonplan/daemonplan/clusterapi/fake"
-	"github.com/daemonplan/daemonplan/internal/script"
+	"github.com/daemonplan/daemonplan/internal/testing/script"
 )
 
 // TestScripts runs the scripts in testdata. Each one shows one behaviour of the Driver, sync by sync.

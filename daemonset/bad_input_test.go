@@ -14,8 +14,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/daemonplan/daemonplan/daemonset"
-	"github.com/daemonplan/daemonplan/internal/gen"
 	"github.com/daemonplan/daemonplan/internal/ptr"
+	"github.com/daemonplan/daemonplan/internal/testing/gen"
 )
 
 // TestInvalidInput checks the errors for input without a plan. Each error names the invalid field.

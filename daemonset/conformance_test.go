@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/daemonplan/daemonplan/internal/conformance"
+	"github.com/daemonplan/daemonplan/internal/testing/conformance"
 )
 
 // corpusFile contains generated snapshots, and what the DaemonSet controller of Kubernetes v1.37.2 did

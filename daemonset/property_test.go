@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/daemonplan/daemonplan/daemonset"
-	"github.com/daemonplan/daemonplan/internal/gen"
+	"github.com/daemonplan/daemonplan/internal/testing/gen"
 )
 
 // property is a statement that must be true for every plan.

@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/daemonplan/daemonplan/daemonset"
-	"github.com/daemonplan/daemonplan/internal/gen"
+	"github.com/daemonplan/daemonplan/internal/testing/gen"
 )
 
 // TestComputeConcurrently plans the same snapshot in several goroutines, as the workers of a

@@ -13,7 +13,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/backoff"
 	"github.com/daemonplan/daemonplan/daemonset"
-	"github.com/daemonplan/daemonplan/internal/gen"
+	"github.com/daemonplan/daemonplan/internal/testing/gen"
 )
 
 // referenceCluster is a second, simple implementation of the planning rules. The tests compare its

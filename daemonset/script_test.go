@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/daemonplan/daemonplan/daemonset"
-	"github.com/daemonplan/daemonplan/internal/script"
+	"github.com/daemonplan/daemonplan/internal/testing/script"
 )
 
 // TestScripts runs the scripts in testdata. Each script builds a cluster and contains the expected

@@ -14,7 +14,7 @@ import (
 	"github.com/daemonplan/daemonplan/clusterapi/contract"
 	"github.com/daemonplan/daemonplan/clusterapi/fake"
 	"github.com/daemonplan/daemonplan/daemonset"
-	"github.com/daemonplan/daemonplan/internal/apiserver"
+	"github.com/daemonplan/daemonplan/internal/testing/apiserver"
 	"github.com/daemonplan/daemonplan/placement/fit"
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"

@@ -11,7 +11,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/clusterapi/contract"
 	"github.com/daemonplan/daemonplan/clusterapi/fake"
-	"github.com/daemonplan/daemonplan/internal/apiserver"
+	"github.com/daemonplan/daemonplan/internal/testing/apiserver"
 )
 
 // newHarness connects the contract to a simulated cluster. The client of the cluster is the adapter.

@@ -18,7 +18,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset/explain"
 	"github.com/daemonplan/daemonplan/daemonset/status"
 	"github.com/daemonplan/daemonplan/daemonset/summary"
-	"github.com/daemonplan/daemonplan/internal/script"
+	"github.com/daemonplan/daemonplan/internal/testing/script"
 	"github.com/daemonplan/daemonplan/rollout"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )

@@ -19,7 +19,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset/explain"
 	"github.com/daemonplan/daemonplan/daemonset/plantest"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
-	"github.com/daemonplan/daemonplan/internal/script"
+	"github.com/daemonplan/daemonplan/internal/testing/script"
 	"github.com/daemonplan/daemonplan/placement/fit"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
@@ -87,7 +87,7 @@ func (g *gallery) addPlan(source string, s daemonset.Snapshot, p daemonset.Plan)
 }
 
 // TestGallery compares an explanation for each reason and code with the golden file. The plans are those of the scripts
-// in package daemonset, and the other findings are those of a crowded node.
+// in the packages daemonset and scenarios, and the other findings are those of a crowded node.
 func TestGallery(t *testing.T) {
 	const golden = "testdata/gallery.txt"
 	want, err := os.ReadFile(golden)
@@ -95,7 +95,10 @@ func TestGallery(t *testing.T) {
 	g := &gallery{golden: string(want)}
 	paths, err := filepath.Glob("../testdata/*.txt")
 	require.NoError(t, err)
-	require.NotEmpty(t, paths)
+	ofPolicies, err := filepath.Glob("../../rollout/internal/scenarios/testdata/*.txt")
+	require.NoError(t, err)
+	paths = append(paths, ofPolicies...)
+	slices.SortFunc(paths, func(a, b string) int { return strings.Compare(filepath.Base(a), filepath.Base(b)) })
 	for _, path := range paths {
 		content, err := os.ReadFile(path)
 		require.NoError(t, err)

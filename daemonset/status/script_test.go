@@ -7,7 +7,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/status"
-	"github.com/daemonplan/daemonplan/internal/script"
+	"github.com/daemonplan/daemonplan/internal/testing/script"
 )
 
 // statusRunner adds the command "status" to a script. Its arguments are a deadline, and "fit" or a policy as for "plan".

@@ -12,8 +12,8 @@ import (
 	"github.com/daemonplan/daemonplan/backoff"
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/expectations"
-	"github.com/daemonplan/daemonplan/internal/conformance"
-	"github.com/daemonplan/daemonplan/internal/gen"
+	"github.com/daemonplan/daemonplan/internal/testing/conformance"
+	"github.com/daemonplan/daemonplan/internal/testing/gen"
 	"github.com/stretchr/testify/require"
 
 	"github.com/daemonplan/daemonplan/examples/upstream"

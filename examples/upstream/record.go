@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/daemonplan/daemonplan/daemonset"
-	"github.com/daemonplan/daemonplan/internal/conformance"
+	"github.com/daemonplan/daemonplan/internal/testing/conformance"
 	"github.com/daemonplan/daemonplan/placement"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"

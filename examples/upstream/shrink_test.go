@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/daemonplan/daemonplan/daemonset"
-	"github.com/daemonplan/daemonplan/internal/gen"
+	"github.com/daemonplan/daemonplan/internal/testing/gen"
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/daemonplan/daemonplan/daemonset"
-	"github.com/daemonplan/daemonplan/internal/conformance"
+	"github.com/daemonplan/daemonplan/internal/testing/conformance"
 	"github.com/stretchr/testify/require"
 
 	"github.com/daemonplan/daemonplan/examples/upstream"

@@ -16,7 +16,7 @@ const MaxWaits = 100
 
 // Grace is how long the kubelet can retry a failed pull, or another error at the start of a container. After it, an updated pod
 // is broken, and a pull pod stalls the update. Errors of the registry or the network get a whole deadline instead.
-// The comment of package policy states the value. The judges in simulate and internal/promises have their own startGrace.
+// The comment of package policy states the value. The judges in simulate and internal/testing/promises have their own startGrace.
 const Grace = time.Minute
 
 // Retry is the age at which a rejected pull pod is replaced, and at which a running one counts as delayed.

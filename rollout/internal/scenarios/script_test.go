@@ -1,0 +1,19 @@
+package scenarios_test
+
+import (
+	"testing"
+
+	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/internal/hashtext"
+	"github.com/daemonplan/daemonplan/internal/testing/script"
+)
+
+func TestMain(m *testing.M) {
+	hashtext.PinForTests()
+	m.Run()
+}
+
+// TestScripts runs the scripts in testdata. Each script builds a cluster and contains the expected plans.
+func TestScripts(t *testing.T) {
+	script.Run(t, "testdata/*.txt", func() script.Runner { return script.NewCluster(daemonset.Compute) })
+}

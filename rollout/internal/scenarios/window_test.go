@@ -1,0 +1,66 @@
+package scenarios_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/plantest"
+	"github.com/daemonplan/daemonplan/daemonset/steer"
+	"github.com/daemonplan/daemonplan/rollout"
+)
+
+// TestClosedWindowKeepsItsPromise closes the window after the first node. The judge is what happens when it opens again.
+func TestClosedWindowKeepsItsPromise(t *testing.T) {
+	const window, promise = `window: {start: "14:00", end: "16:00"}, `, "The update continues when the time window"
+	nothing := func(*timeline) {}
+	for _, tt := range []struct {
+		name, policy string
+		mishap       func(*timeline)
+		want         string
+	}{
+		{"only the window", "", nothing, promise},
+		{"partition that is not reached", "partition: 1", nothing, promise},
+		{"canary that has passed", "canary: {nodes: 1}", nothing, promise},
+		{"approved canary", "canary: {nodes: 1}, approval: manual", (*timeline).approve, promise},
+		{"partition", "partition: 2", nothing, "lower its partition"},
+		{"approval", "canary: {nodes: 1}, approval: manual", nothing, "approved-revision="},
+		{"long bake", "canary: {nodes: 1}, bakeTime: 10h", nothing, "baking until"},
+		{"broken pod", "", func(l *timeline) { l.crashOn(func(_, image string) bool { return image == "v2" }) }, "fails or has crashed"},
+		{"node that is down", "", func(l *timeline) { l.setNode(l.nodesWith("v2")[0], corev1.ConditionUnknown) }, "can still wait"},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			l := newTimeline(t, 3, 1, "maxUnavailable: 1, "+tt.policy)
+			l.release("v2")
+			l.runUntil(1)
+			l.setPolicy(window + tt.policy)
+			tt.mishap(l)
+			l.run(20 * time.Minute)
+			l.requirePhase(rollout.Phase(rollout.OutsideWindow), tt.want)
+			if tt.want != promise {
+				assert.NotContains(t, l.plan.Rollout.Message, promise)
+			}
+			l.run(2 * time.Hour)
+			assert.Equal(t, tt.want == promise, len(l.nodesWith("v2")) > 1, l.plan.Rollout.String())
+		})
+	}
+}
+
+func TestFirstInstallPromisesNoStage(t *testing.T) {
+	for _, policy := range []string{
+		"{canary: {nodes: 1}}", "{canary: {nodes: 1}, approval: manual}", "{waves: [{zone: a}]}", "{canary: {nodeSelector: {zone: none}}}", "{partition: 1}", "production",
+	} {
+		for _, strategy := range []plantest.DaemonSetOption{plantest.MaxUnavailable("1"), plantest.OnDelete()} {
+			ds := plantest.DaemonSet("demo/agent", plantest.Policy(policy), strategy)
+			nodes := []*corev1.Node{plantest.Node("a", plantest.Label("zone", "a")), plantest.Node("b")}
+			plan, err := steer.Preview(daemonset.Snapshot{Now: plantest.Now(), Objects: daemonset.Objects{DaemonSet: ds, Nodes: nodes}}, steer.ProgramOptions())
+			require.NoError(t, err)
+			assert.Len(t, plan.Creates, 2, policy)
+			assert.Contains(t, plan.Rollout.Message, "does not limit a first install", policy)
+		}
+	}
+}
