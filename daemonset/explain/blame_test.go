@@ -39,7 +39,7 @@ type blameRunner struct {
 	exempt   string
 }
 
-func newBlameRunner() script.Runner {
+func newBlameRunner(*testing.T) script.Runner {
 	r := &blameRunner{}
 	r.cluster = script.NewCluster(func(s daemonset.Snapshot, o daemonset.Options) (_ daemonset.Plan, err error) {
 		if r.exempt != "" {
@@ -125,7 +125,7 @@ func TestBlameIsShown(t *testing.T) {
 
 // TestAllLeftOutNodesAreNamed uses more nodes than the message of the rollout names.
 func TestAllLeftOutNodesAreNamed(t *testing.T) {
-	r := newBlameRunner().(*blameRunner)
+	r := newBlameRunner(t).(*blameRunner)
 	commands := []string{"annotate rollout-policy skipDownNodes: true", "revision v1", "nodes a n*30", "pod p node=a rev=v1 available"}
 	for i := 1; i <= 30; i++ {
 		commands = append(commands, fmt.Sprintf("node n%d unreachable", i), fmt.Sprintf("pod p%d node=n%[1]d rev=v1 unready", i))

@@ -17,7 +17,7 @@ type statusRunner struct {
 	options  daemonset.Options
 }
 
-func newStatusRunner() script.Runner {
+func newStatusRunner(*testing.T) script.Runner {
 	r := &statusRunner{}
 	r.cluster = script.NewCluster(func(s daemonset.Snapshot, o daemonset.Options) (daemonset.Plan, error) {
 		r.snapshot, r.options = s, o

@@ -25,7 +25,7 @@ const divider = "----"
 
 // Run runs every script that matches pattern, each with its own runner. It compares the output as
 // [plantest.GoldenText] does, so UPDATE_GOLDEN=1 writes the output into the scripts. It fails if there is no script.
-func Run(t *testing.T, pattern string, start func() Runner) {
+func Run(t *testing.T, pattern string, start func(*testing.T) Runner) {
 	t.Helper()
 	paths, err := filepath.Glob(pattern)
 	require.NoError(t, err)
@@ -34,7 +34,7 @@ func Run(t *testing.T, pattern string, start func() Runner) {
 		t.Run(strings.TrimSuffix(filepath.Base(path), filepath.Ext(path)), func(t *testing.T) {
 			content, err := os.ReadFile(path)
 			require.NoError(t, err)
-			got, err := Execute(string(content), start())
+			got, err := Execute(string(content), start(t))
 			require.NoError(t, err, "%s", path)
 			plantest.GoldenText(t, path, got)
 		})

@@ -32,13 +32,6 @@ func (l *timeline) snapshotNow() daemonset.Snapshot {
 	return s
 }
 
-func numberedNodes(nodes int) (names []string) {
-	for i := range nodes {
-		names = append(names, fmt.Sprintf("n%02d", i))
-	}
-	return names
-}
-
 func TestUpdateWaitsWhileOldPodsFailToo(t *testing.T) {
 	for _, fields := range []string{production, careful + ", keepSpec: true"} {
 		for _, nodes := range []int{2, 3, 30} {

@@ -11,8 +11,8 @@ import (
 )
 
 // changeImage gives the container with this name the image "new:2".
-func (r *rig) changeImage(name string) {
-	r.edit(func(ds *appsv1.DaemonSet) { containerIn(&ds.Spec.Template, name).Image = "new:2" })
+func (l *timeline) changeImage(name string) {
+	l.edit(func(ds *appsv1.DaemonSet) { containerIn(&ds.Spec.Template, name).Image = "new:2" })
 }
 
 func containerIn(p *podTemplate, name string) *corev1.Container {
@@ -46,17 +46,17 @@ func TestPatchNeedsProbesOfTheNewContainer(t *testing.T) {
 		{"preStop of an unchanged container", []string{"agent"}, containers{"log": {Lifecycle: preStop}}, patch},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			r := newRig(t, "inPlace: true", func(p *podTemplate) {
+			l := withSidecars(t, "inPlace: true", func(p *podTemplate) {
 				for name, give := range tt.give {
 					c := containerIn(p, name)
 					c.StartupProbe, c.ReadinessProbe, c.LivenessProbe, c.Lifecycle = give.StartupProbe, give.ReadinessProbe, give.LivenessProbe, give.Lifecycle
 				}
 			})
 			for _, name := range tt.changed {
-				r.changeImage(name)
+				l.changeImage(name)
 			}
-			r.expect("pull a")
-			require.Equal(t, tt.want, r.plan.Nodes[0].Method.String())
+			l.expect("pull a")
+			require.Equal(t, tt.want, l.plan.Nodes[0].Method.String())
 		})
 	}
 }
@@ -70,28 +70,28 @@ func TestSidecarIsPatchedOnlyIfItsKubeletRestartsIt(t *testing.T) {
 		{"v1.29.15", "agent", "patch a"},
 	} {
 		t.Run(tt.kubelet+" "+tt.changed, func(t *testing.T) {
-			r := newRig(t, "inPlace: true")
-			r.changeImage(tt.changed)
-			r.expect("pull a")
-			node := r.planner.Node("a").DeepCopy()
+			l := withSidecars(t, "inPlace: true")
+			l.changeImage(tt.changed)
+			l.expect("pull a")
+			node := l.planner.Node("a").DeepCopy()
 			node.Status.NodeInfo.KubeletVersion = tt.kubelet
-			r.planner.PutNode(node)
-			r.change("pull a", r.start)
-			r.expect(tt.want)
+			l.planner.PutNode(node)
+			l.change("pull a", l.start)
+			l.expect(tt.want)
 		})
 	}
 }
 
 // An API server before Kubernetes v1.33 gives pods no generation. After an upgrade, the first patch raises it to 1.
 func TestPatchOfPodWithoutGenerationUsesTheBudget(t *testing.T) {
-	r := newRig(t, "inPlace: true")
-	r.change("a", func(p *corev1.Pod) { p.Generation = 0 })
-	r.release("agent:2")
-	r.patchFirst()
-	require.EqualValues(t, 1, r.pods["a"].Generation)
-	r.expect("")
-	r.change("a", r.start)
-	r.expect("pull b")
+	l := withSidecars(t, "inPlace: true")
+	l.change("a", func(p *corev1.Pod) { p.Generation = 0 })
+	l.release("agent:2")
+	l.patchFirst()
+	require.EqualValues(t, 1, l.pod("a").Generation)
+	l.expect("")
+	l.change("a", l.start)
+	l.expect("pull b")
 }
 
 // The old container crashes just before the patch, and the kubelet starts it again before it sees the patch.
@@ -105,31 +105,31 @@ func TestNewContainerIDNeedsTheNewImage(t *testing.T) {
 		{"a pull pod without an image ID", "", old, "pull b"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			r := newRig(t, "inPlace: true")
-			r.change("a", func(p *corev1.Pod) { p.Status.ContainerStatuses[0].ImageID = old })
-			r.release("agent:2")
-			r.expect("pull a")
-			r.change("pull a", func(p *corev1.Pod) {
-				r.start(p)
+			l := withSidecars(t, "inPlace: true")
+			l.change("a", func(p *corev1.Pod) { p.Status.ContainerStatuses[0].ImageID = old })
+			l.release("agent:2")
+			l.expect("pull a")
+			l.change("pull a", func(p *corev1.Pod) {
+				l.start(p)
 				agent := &p.Status.ContainerStatuses[1]
 				agent.ImageID, agent.State = tt.pulled, corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "CreateContainerError"}}
 			})
-			r.expect("patch a")
-			r.expect("delete pull a")
-			r.change("a", func(p *corev1.Pod) { r.start(p); p.Status.ContainerStatuses[0].ImageID = tt.runs })
-			r.expect(tt.want)
+			l.expect("patch a")
+			l.expect("delete pull a")
+			l.change("a", func(p *corev1.Pod) { l.start(p); p.Status.ContainerStatuses[0].ImageID = tt.runs })
+			l.expect(tt.want)
 		})
 	}
 }
 
 func TestPatchWithoutImageIDsEndsWithNewContainerID(t *testing.T) {
-	r := newRig(t, "inPlace: true")
-	r.release("agent:2")
-	r.patchFirst()
-	r.change("a", func(p *corev1.Pod) {
+	l := withSidecars(t, "inPlace: true")
+	l.release("agent:2")
+	l.patchFirst()
+	l.change("a", func(p *corev1.Pod) {
 		p.Annotations[rollout.PatchAnnotation] = `{"time":"2026-03-10T13:00:04Z","containers":[{"name":"agent","id":"agentagent:1","restarts":5}]}`
 	})
-	r.expect("")
-	r.change("a", r.start)
-	r.expect("pull b")
+	l.expect("")
+	l.change("a", l.start)
+	l.expect("pull b")
 }

@@ -14,119 +14,119 @@ import (
 )
 
 func TestMethodAnalysis(t *testing.T) {
-	runRigCases(t, "{steps: [1, 26%], analysis: external}", func(r *rig) { r.expect("delete a"); r.expect("create a") }, []rigCase{
-		{"no verdict", func(r *rig) { r.now = r.now.Add(99 * time.Hour); r.expectPhase("", "AwaitingAnalysis") }, ""},
-		{"another hash", func(r *rig) { r.change("a", func(p *corev1.Pod) { p.Labels[rollout.PassedLabel] = "true" }) }, ""},
-		{"an outdated pod", func(r *rig) { r.verdict("b", rollout.PassedLabel) }, ""},
-		{"failed wins until it is removed", func(r *rig) {
-			r.verdict("a", rollout.PassedLabel)
-			r.verdict("a", rollout.FailedLabel)
-			r.expectPhase("", "AnalysisFailed")
-			r.expectPhase("", "AnalysisFailed")
-			r.change("a", func(p *corev1.Pod) { delete(p.Labels, rollout.FailedLabel) })
+	runMethodCases(t, "steps: [1, 26%], analysis: external", func(l *timeline) { l.expect("delete a"); l.expect("create a") }, []methodCase{
+		{"no verdict", func(l *timeline) { l.now = l.now.Add(99 * time.Hour); l.expectPhase("", "AwaitingAnalysis") }, ""},
+		{"another hash", func(l *timeline) { l.change("a", func(p *corev1.Pod) { p.Labels[rollout.PassedLabel] = "true" }) }, ""},
+		{"an outdated pod", func(l *timeline) { l.verdict("b", rollout.PassedLabel) }, ""},
+		{"failed wins until it is removed", func(l *timeline) {
+			l.verdict("a", rollout.PassedLabel)
+			l.verdict("a", rollout.FailedLabel)
+			l.expectPhase("", "AnalysisFailed")
+			l.expectPhase("", "AnalysisFailed")
+			l.change("a", func(p *corev1.Pod) { delete(p.Labels, rollout.FailedLabel) })
 		}, "delete b"},
-		{"each step needs verdicts, and rounds up", func(r *rig) {
-			r.verdict("a", rollout.PassedLabel)
-			r.expect("delete b")
-			r.expect("create b")
-			r.expectPhase("", "AwaitingAnalysis")
-			r.verdict("b", rollout.PassedLabel)
-			r.expect("delete c")
-			r.expect("create c")
+		{"each step needs verdicts, and rounds up", func(l *timeline) {
+			l.verdict("a", rollout.PassedLabel)
+			l.expect("delete b")
+			l.expect("create b")
+			l.expectPhase("", "AwaitingAnalysis")
+			l.verdict("b", rollout.PassedLabel)
+			l.expect("delete c")
+			l.expect("create c")
 		}, "delete d"},
-		{"the next revision after a failure", func(r *rig) {
-			r.setPolicy("{steps: [1], analysis: external, maxFailed: {pods: 1, deadline: 5m}}")
-			r.verdict("a", rollout.FailedLabel)
-			r.expectPhase("", "TooManyFailed")
-			r.release("agent:3")
+		{"the next revision after a failure", func(l *timeline) {
+			l.setPolicy("steps: [1], analysis: external, maxFailed: {pods: 1, deadline: 5m}")
+			l.verdict("a", rollout.FailedLabel)
+			l.expectPhase("", "TooManyFailed")
+			l.release("agent:3")
 		}, "delete a"},
-		{"the way back", func(r *rig) {
-			r.release("agent:1")
-			r.expect("delete a")
-			r.expect("create a")
-			r.expectPhase("", "Complete")
+		{"the way back", func(l *timeline) {
+			l.release("agent:1")
+			l.expect("delete a")
+			l.expect("create a")
+			l.expectPhase("", "Complete")
 		}, ""},
 	})
 }
 
 func TestMethodGate(t *testing.T) {
-	runRigCases(t, "gate: drained", func(r *rig) { r.expect("request a") }, []rigCase{
-		{"no timeout", func(r *rig) { r.now = r.now.Add(99 * time.Hour) }, ""},
-		{"working", func(r *rig) { r.label("a", map[string]string{"drained": "working"}) }, ""},
-		{"held until the label goes", func(r *rig) {
-			r.open("a")
-			r.expect("delete a")
-			r.expect("create a")
-			r.expect("")
-			require.EqualValues(r.t, "GateHeld", r.plan.Nodes[0].Reason)
-			require.EqualValues(r.t, 4, r.plan.Status.NumberAvailable)
-			r.label("a", nil)
+	runMethodCases(t, "gate: drained", func(l *timeline) { l.expect("request a") }, []methodCase{
+		{"no timeout", func(l *timeline) { l.now = l.now.Add(99 * time.Hour) }, ""},
+		{"working", func(l *timeline) { l.label("a", "drained", "working") }, ""},
+		{"held until the label goes", func(l *timeline) {
+			l.open("a")
+			l.expect("delete a")
+			l.expect("create a")
+			l.expect("")
+			require.EqualValues(l.t, "GateHeld", l.plan.Nodes[0].Reason)
+			require.EqualValues(l.t, 4, l.plan.Status.NumberAvailable)
+			l.unlabel("a", "drained")
 		}, "request b"},
-		{"a pause", func(r *rig) { r.open("a"); r.setPolicy("{gate: drained, paused: true}") }, "delete a"},
-		{"a pause with keepStable", func(r *rig) {
-			r.open("a")
-			r.setPolicy("{gate: drained, paused: true, keepStable: true}")
-			r.expect("delete a")
-			r.expect("create a")
-			require.Equal(r.t, "agent:2", r.pods["a"].Spec.Containers[0].Image)
+		{"a pause", func(l *timeline) { l.open("a"); l.setPolicy("gate: drained, paused: true") }, "delete a"},
+		{"a pause with keepStable", func(l *timeline) {
+			l.open("a")
+			l.setPolicy("gate: drained, paused: true, keepStable: true")
+			l.expect("delete a")
+			l.expect("create a")
+			require.Equal(l.t, "agent:2", l.pod("a").Spec.Containers[0].Image)
 		}, ""},
-		{"another pod breaks", func(r *rig) {
-			r.open("a")
-			r.change("c", crashPod)
-			r.expect("withdraw a")
-			r.expect("")
-			r.label("a", nil)
+		{"another pod breaks", func(l *timeline) {
+			l.open("a")
+			l.change("c", crashPod)
+			l.expect("withdraw a")
+			l.expect("")
+			l.unlabel("a", "drained")
 		}, "request c"},
-		{"only the stable template selects the node", func(r *rig) {
-			r.setPolicy("{gate: drained, keepStable: true}")
-			r.label("d", map[string]string{"pool": "x"})
-			r.edit(func(ds *appsv1.DaemonSet) { ds.Spec.Template.Spec.NodeSelector = map[string]string{"pool": "x"} })
-			r.expect("request a")
-			r.open("a")
-			r.expect("delete a")
+		{"only the stable template selects the node", func(l *timeline) {
+			l.setPolicy("gate: drained, keepStable: true")
+			l.label("d", "pool", "x")
+			l.edit(func(ds *appsv1.DaemonSet) { ds.Spec.Template.Spec.NodeSelector = map[string]string{"pool": "x"} })
+			l.expect("request a")
+			l.open("a")
+			l.expect("delete a")
 		}, ""},
-		{"an undo", func(r *rig) { r.release("agent:1") }, "withdraw a"},
-		{"a removed gate", func(r *rig) { r.setPolicy("paused: true") }, "withdraw a"},
-		{"an invalid policy", func(r *rig) { r.open("a"); r.setPolicy("gaet: drained") }, ""},
-		{"an old answer", func(r *rig) { r.open("a"); r.release("agent:3"); r.expect("request a") }, ""},
-		{"all pods are broken", func(r *rig) {
-			for node := range r.pods {
-				r.change(node, crashPod)
+		{"an undo", func(l *timeline) { l.release("agent:1") }, "withdraw a"},
+		{"a removed gate", func(l *timeline) { l.setPolicy("paused: true") }, "withdraw a"},
+		{"an invalid policy", func(l *timeline) { l.open("a"); l.setPolicy("gaet: drained") }, ""},
+		{"an old answer", func(l *timeline) { l.open("a"); l.release("agent:3"); l.expect("request a") }, ""},
+		{"all pods are broken", func(l *timeline) {
+			for node := range l.nodes {
+				l.change(node, crashPod)
 			}
-			r.expect("")
-			r.open("a")
+			l.expect("")
+			l.open("a")
 		}, "delete a"},
 	})
 }
 
 func TestMethodOrder(t *testing.T) {
-	r := newRig(t, "{gate: drained, inPlace: true}")
-	r.release("agent:2")
+	l := withSidecars(t, "gate: drained, inPlace: true")
+	l.release("agent:2")
 	for _, node := range []string{"a", "b", "c", "d"} {
-		r.expect("pull " + node)
-		r.change("pull "+node, r.start)
-		r.expect("request " + node)
-		r.remove("pull " + node) // as a drain does
-		r.expect("")
-		r.open(node)
-		r.expect("patch " + node)
-		r.change(node, r.start)
-		r.expectPhase("", "Updating")
-		r.label(node, nil)
+		l.expect("pull " + node)
+		l.change("pull "+node, l.start)
+		l.expect("request " + node)
+		l.removePod(l.pod("pull " + node).Name) // as a drain does
+		l.expect("")
+		l.open(node)
+		l.expect("patch " + node)
+		l.change(node, l.start)
+		l.expectPhase("", "Updating")
+		l.unlabel(node, "drained")
 	}
-	r.expectPhase("", "Complete")
+	l.expectPhase("", "Complete")
 }
 
 func TestMethodPullsForARecoveredPod(t *testing.T) {
-	r := newRig(t, "{gate: drained, prePull: true}")
-	r.release("agent:2")
-	r.change("a", crashPod)
-	r.expect("request a")
-	r.change("a", func(p *corev1.Pod) { p.Status.Conditions[0].Status = corev1.ConditionTrue })
-	r.open("a")
-	r.expect("pull a")
-	r.change("pull a", r.start)
-	r.expect("delete a")
+	l := withSidecars(t, "gate: drained, prePull: true")
+	l.release("agent:2")
+	l.change("a", crashPod)
+	l.expect("request a")
+	l.change("a", func(p *corev1.Pod) { p.Status.Conditions[0].Status = corev1.ConditionTrue })
+	l.open("a")
+	l.expect("pull a")
+	l.change("pull a", l.start)
+	l.expect("delete a")
 }
 
 func TestMethodInvalid(t *testing.T) {
@@ -153,14 +153,15 @@ func TestMethodInvalid(t *testing.T) {
 		}},
 	} {
 		t.Run(c.message, func(t *testing.T) {
-			r := newRig(t, c.policy)
-			for node := range r.pods {
-				r.label(node, map[string]string{"pool": "x", "role": ""})
+			l := withSidecars(t, c.policy)
+			for node := range l.nodes {
+				l.label(node, "pool", "x")
+				l.label(node, "role", "")
 			}
-			r.release("agent:2")
-			r.edit(c.change)
-			r.expectPhase("", "InvalidPolicy")
-			require.Regexp(t, c.message, r.plan.Rollout.Message)
+			l.release("agent:2")
+			l.edit(c.change)
+			l.expectPhase("", "InvalidPolicy")
+			require.Regexp(t, c.message, l.plan.Rollout.Message)
 		})
 	}
 }

@@ -100,7 +100,8 @@ func TestPullThatCannotRunFailsNoRelease(t *testing.T) {
 			require.Zero(t, l.plan.Rollout.Failed)
 			require.Len(t, l.daemonNodes("v1"), 4)
 
-			l.pull, l.noPulls = nil, false
+			l.noPulls = false
+			l.pullsEndIn(pullDone())
 			l.run(10 * time.Minute)
 			l.requirePhase(rollout.Complete)
 			require.Len(t, l.daemonNodes("v2"), 4)
@@ -168,7 +169,7 @@ func TestBriefPullErrorNeedsNoHelp(t *testing.T) {
 	l.pullsEndIn(pullError("ErrImagePull", ""))
 	l.release("v2")
 	l.run(40 * time.Second)
-	l.pull = nil
+	l.pullsEndIn(pullDone())
 	l.run(10 * time.Minute)
 	l.requireUnattended("")
 }
@@ -190,7 +191,7 @@ func TestSlowPullHasNoDeadlineWithoutMaxFailed(t *testing.T) {
 	l.pullsEndIn(pullError("ContainerCreating", ""))
 	l.release("v2")
 	l.run(30 * time.Minute)
-	l.pull = nil
+	l.pullsEndIn(pullDone())
 	l.run(5 * time.Minute)
 	l.requireUnattended("")
 }
@@ -245,7 +246,7 @@ func TestToleranceCoversFullNodes(t *testing.T) {
 		}
 		require.Equal(t, names, l.daemonNodes("v1"))
 
-		l.pull = nil
+		l.pullsEndIn(pullDone())
 		l.run(3 * time.Minute)
 		l.requireUnattended("")
 		require.Len(t, l.daemonNodes("v2"), nodes)
@@ -281,7 +282,7 @@ func TestCanaryStallsIfAllNodesRejectTheirPullPods(t *testing.T) {
 			l.run(10 * time.Second)
 			require.Equal(t, pullFailed, l.plan.Rollout.Phase, nodes)
 		}
-		l.pull = nil
+		l.pullsEndIn(pullDone())
 		l.run(time.Duration(nodes+2) * 2 * time.Minute)
 		l.requirePhase(rollout.Complete)
 	}
@@ -317,7 +318,7 @@ func TestPauseEndsTheWaitForAPull(t *testing.T) {
 	l.run(time.Minute)
 	l.setPolicy(pullsAndRollsBack + ", paused: true")
 	l.run(10 * time.Minute)
-	l.pull = nil
+	l.pullsEndIn(pullDone())
 	l.setPolicy(pullsAndRollsBack)
 	l.run(10 * time.Minute)
 	l.requireUnattended("")

@@ -14,15 +14,15 @@ import (
 
 func TestMethodPullPod(t *testing.T) {
 	user, class, secrets := int64(7), "kata", []corev1.LocalObjectReference{{Name: "registry"}}
-	r := newRig(t, "prePull: true", func(p *podTemplate) {
+	l := withSidecars(t, "prePull: true", func(p *podTemplate) {
 		s, c := &p.Spec, &p.Spec.Containers[0]
 		s.ServiceAccountName, s.ImagePullSecrets, s.HostNetwork, s.RuntimeClassName = "agent", secrets, true, &class
 		s.SecurityContext, c.SecurityContext = &corev1.PodSecurityContext{RunAsUser: &user}, &corev1.SecurityContext{RunAsUser: &user}
 		s.PriorityClassName, s.Volumes, c.Ports = "high", []corev1.Volume{{Name: "data"}}, []corev1.ContainerPort{{HostPort: 80}}
 	})
-	r.release("agent:2")
-	r.expect("pull a")
-	pull, old, command := r.plan.Pulls[0].Pod, r.pods["a"], []string{"/dev/null/daemonplan-pull"}
+	l.release("agent:2")
+	l.expect("pull a")
+	pull, old, command := l.plan.Pulls[0].Pod, l.pod("a"), []string{"/dev/null/daemonplan-pull"}
 	controls := true // otherwise kubectl drain stops at the pod
 	zero := corev1.ResourceList{"cpu": {}, "memory": {}}
 	resources := corev1.ResourceRequirements{Requests: zero, Limits: zero}
@@ -45,56 +45,56 @@ func TestMethodPull(t *testing.T) {
 	waits := func(reason string) corev1.ContainerStatus {
 		return corev1.ContainerStatus{State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: reason}}}
 	}
-	report := func(phase corev1.PodPhase, list ...corev1.ContainerStatus) func(*rig) {
-		return func(r *rig) {
-			r.change("pull a", func(p *corev1.Pod) { p.Status = corev1.PodStatus{Phase: phase, ContainerStatuses: list} })
+	report := func(phase corev1.PodPhase, list ...corev1.ContainerStatus) func(*timeline) {
+		return func(l *timeline) {
+			l.change("pull a", func(p *corev1.Pod) { p.Status = corev1.PodStatus{Phase: phase, ContainerStatuses: list} })
 		}
 	}
 	done := report("Failed", pulled, pulled)
-	runRigCases(t, "prePull: true", func(r *rig) { r.expect("pull a") }, []rigCase{
+	runMethodCases(t, "prePull: true", func(l *timeline) { l.expect("pull a") }, []methodCase{
 		{"no status", report("Pending"), ""},
 		{"one status", report("Pending", pulled), ""},
 		{"one image", report("Pending", pulled, waits("ContainerCreating")), ""},
 		{"containerd", done, "delete a"},
 		{"CRI-O", report("Pending", waits("CreateContainerError"), waits("CreateContainerError")), "delete a"},
-		{"a bad tag", func(r *rig) {
-			report("Pending", pulled, waits("ErrImagePull"))(r)
-			r.expectPhase("", "Updating")
-			r.now = r.plan.Rollout.Recheck
-			r.expectPhase("", "PullFailed")
+		{"a bad tag", func(l *timeline) {
+			report("Pending", pulled, waits("ErrImagePull"))(l)
+			l.expectPhase("", "Updating")
+			l.now = l.plan.Rollout.Recheck
+			l.expectPhase("", "PullFailed")
 		}, ""},
-		{"a rejection", func(r *rig) {
-			report("Failed")(r)
-			r.expectPhase("pull b", "Updating")
-			r.expect("")
-			require.Equal(r.t, r.pods["pull a"].CreationTimestamp.Add(time.Minute), r.plan.NextChange)
-			r.now = r.plan.NextChange
-			r.expect("delete pull a")
+		{"a rejection", func(l *timeline) {
+			report("Failed")(l)
+			l.expectPhase("pull b", "Updating")
+			l.expect("")
+			require.Equal(l.t, l.pod("pull a").CreationTimestamp.Add(time.Minute), l.plan.NextChange)
+			l.now = l.plan.NextChange
+			l.expect("delete pull a")
 		}, "pull a"},
-		{"the deadline", func(r *rig) {
-			r.setPolicy("{prePull: true, maxFailed: {pods: 1, deadline: 5m}}")
-			r.expectPhase("", "Updating")
-			r.now = r.now.Add(5 * time.Minute)
-			r.expectPhase("", "PullFailed")
-			done(r)
+		{"the deadline", func(l *timeline) {
+			l.setPolicy("prePull: true, maxFailed: {pods: 1, deadline: 5m}")
+			l.expectPhase("", "Updating")
+			l.now = l.now.Add(5 * time.Minute)
+			l.expectPhase("", "PullFailed")
+			done(l)
 		}, "delete a"},
-		{"a rejection on the way back", func(r *rig) {
-			done(r)
-			r.expect("delete a")
-			r.expect("create a, delete pull a")
-			r.setPolicy("{prePull: true, maxFailed: {pods: 1, deadline: 5m}}")
-			r.release("agent:1")
-			r.expect("pull a")
-			report("Failed")(r)
+		{"a rejection on the way back", func(l *timeline) {
+			done(l)
+			l.expect("delete a")
+			l.expect("create a, delete pull a")
+			l.setPolicy("prePull: true, maxFailed: {pods: 1, deadline: 5m}")
+			l.release("agent:1")
+			l.expect("pull a")
+			report("Failed")(l)
 		}, "delete a"},
-		{"cleanup", func(r *rig) { done(r); r.expect("delete a") }, "create a, delete pull a"},
-		{"an undo", func(r *rig) { r.release("agent:1") }, "delete pull a"},
-		{"another revision", func(r *rig) { done(r); r.release("agent:3") }, "delete pull a, pull a"},
-		{"a removed policy", func(r *rig) { r.setPolicy("") }, "delete a, delete pull a"},
-		{"a broken pod", func(r *rig) { r.change("a", crashPod) }, "delete a"},
-		{"no new image", func(r *rig) {
-			r.release("agent:1")
-			r.edit(func(ds *appsv1.DaemonSet) { ds.Spec.Template.Spec.HostPID = true })
+		{"cleanup", func(l *timeline) { done(l); l.expect("delete a") }, "create a, delete pull a"},
+		{"an undo", func(l *timeline) { l.release("agent:1") }, "delete pull a"},
+		{"another revision", func(l *timeline) { done(l); l.release("agent:3") }, "delete pull a, pull a"},
+		{"a removed policy", func(l *timeline) { l.setPolicy("") }, "delete a, delete pull a"},
+		{"a broken pod", func(l *timeline) { l.change("a", crashPod) }, "delete a"},
+		{"no new image", func(l *timeline) {
+			l.release("agent:1")
+			l.edit(func(ds *appsv1.DaemonSet) { ds.Spec.Template.Spec.HostPID = true })
 		}, "delete a, delete pull a"},
 	})
 }

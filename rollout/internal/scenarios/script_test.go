@@ -15,5 +15,5 @@ func TestMain(m *testing.M) {
 
 // TestScripts runs the scripts in testdata. Each script builds a cluster and contains the expected plans.
 func TestScripts(t *testing.T) {
-	script.Run(t, "testdata/*.txt", func() script.Runner { return script.NewCluster(daemonset.Compute) })
+	script.Run(t, "testdata/*.txt", func(*testing.T) script.Runner { return script.NewCluster(daemonset.Compute) })
 }

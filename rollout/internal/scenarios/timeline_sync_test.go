@@ -1,0 +1,157 @@
+package scenarios_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/strategicpatch"
+
+	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/rollout"
+)
+
+// write is a change of a pod that a plan has made, such as "delete n00".
+type write struct {
+	at   time.Time
+	text string
+}
+
+// sync plans, and applies the plan.
+func (l *timeline) sync() {
+	l.t.Helper()
+	l.plan, l.changed = l.compute(), false
+	for _, c := range l.plan.Revisions {
+		l.changed = true
+		if l.planner.PutRevision(c.Revision); c.Op == daemonset.DeleteRevision {
+			l.removeRevision(c.Revision.Name)
+		}
+	}
+	l.applyPods()
+	l.applyMethods()
+	if l.plan.Rollout != nil && l.plan.Rollout.Stalled {
+		l.stalled = append(l.stalled, l.plan.Rollout.String())
+	}
+	if l.plan.Rollout != nil && l.plan.Rollback == nil {
+		require.NotContains(l.t, l.plan.Rollout.Message, "The template returns")
+	}
+	if back := l.plan.Rollback; back != nil {
+		var old appsv1.DaemonSet
+		require.NoError(l.t, json.Unmarshal(back.Revision.Data.Raw, &old))
+		l.edit(func(ds *appsv1.DaemonSet) { ds.Spec.Template = old.Spec.Template })
+		l.rollback = true
+		l.note("roll back")
+	} else if l.plan.Rollout.IsRejected() && !l.insists {
+		l.rollback = true
+		l.release("v1")
+	}
+}
+
+// compute returns the plan of Compute, and checks that the Planner makes the same one.
+func (l *timeline) compute() daemonset.Plan {
+	l.t.Helper()
+	got, err := l.planner.Plan(daemonset.ControllerState{Now: l.now})
+	require.NoError(l.t, err)
+	plan, err := daemonset.Compute(l.planner.Snapshot(), l.options)
+	require.NoError(l.t, err)
+	got.Nodes = plan.Nodes
+	require.Equal(l.t, plan, got, "the Planner differs from Compute")
+	require.Empty(l.t, plan.Claims)
+	return plan
+}
+
+// isDue reports whether a time has come that the last plan has named.
+func (l *timeline) isDue() bool {
+	has := func(t time.Time) bool { return !t.IsZero() && !t.After(l.now) }
+	return has(l.plan.NextChange) || l.plan.Rollout != nil && has(l.plan.Rollout.Recheck)
+}
+
+// requireSamePlan checks that the last plan has named every time at which the pods or the account change. The record can forget
+// a rejected pull pod without a timer, and the message with it.
+func (l *timeline) requireSamePlan() {
+	l.t.Helper()
+	parts := func(p daemonset.Plan) []any {
+		list := []any{p.Creates, p.Deletes, p.Pulls, p.Requests, p.Updates, p.Rollback}
+		if p.Rollout != nil {
+			list = append(list, p.Rollout.Account, p.Rollout.Stalled)
+		}
+		return list
+	}
+	require.Equal(l.t, parts(l.plan), parts(l.compute()), "the plan has changed at %s, and no timer has expired", l.now)
+}
+
+func (l *timeline) note(words ...string) {
+	l.writes = append(l.writes, write{l.now, strings.Join(words, " ")})
+}
+
+func (l *timeline) create(p *corev1.Pod, node string) {
+	p.UID, p.CreationTimestamp, p.Generation, p.Spec.NodeName = types.UID(strconv.Itoa(l.serial)), metav1.NewTime(l.now), 1, node
+	l.putPod(p)
+}
+
+func (l *timeline) deletePod(p *corev1.Pod) {
+	l.changePod(p, func(p *corev1.Pod) { p.DeletionTimestamp = &metav1.Time{Time: l.now} })
+}
+
+func (l *timeline) applyPods() {
+	for _, c := range l.plan.Creates {
+		if l.changed = true; !l.noPods { // a controller repeats a refused create
+			p := l.plan.Pod(c).DeepCopy()
+			p.Name = fmt.Sprintf("agent-%05d", l.serial)
+			l.create(p, c.Node)
+			l.note("create", c.Node)
+		}
+	}
+	for _, d := range l.plan.Deletes {
+		require.Equal(l.t, l.pods[d.Pod.Name].UID, d.Pod.UID)
+		l.deletePod(l.pods[d.Pod.Name])
+		if d.Reason == daemonset.PullEnded {
+			l.note("delete pull", d.Node)
+		} else {
+			l.note("delete", d.Node)
+		}
+	}
+}
+
+func (l *timeline) applyMethods() {
+	for _, pull := range l.plan.Pulls {
+		if l.changed = true; !l.noPulls {
+			l.create(pull.Pod.DeepCopy(), pull.Node)
+			l.note("pull", pull.Node)
+		}
+	}
+	for _, r := range l.plan.Requests {
+		l.patch(r.Pod.Name, r.Patch)
+		require.Equal(l.t, r.Token, l.pods[r.Pod.Name].Labels[rollout.RequestLabel])
+		if r.Token == "" {
+			l.note("withdraw", r.Node)
+		} else {
+			l.note("request", r.Node)
+		}
+	}
+	for _, u := range l.plan.Updates {
+		l.patch(u.Pod.Name, u.Patch)
+		l.note("patch", u.Node)
+	}
+}
+
+// patch also checks that the patch applies only to the pod that the plan has seen.
+func (l *timeline) patch(name string, patch []byte) {
+	old := l.pods[name]
+	require.Contains(l.t, string(patch), `"resourceVersion":"`+old.ResourceVersion+`","uid":"`+string(old.UID)+`"`)
+	text, err := json.Marshal(old)
+	require.NoError(l.t, err)
+	text, err = strategicpatch.StrategicMergePatch(text, patch, old)
+	require.NoError(l.t, err)
+	var p corev1.Pod
+	require.NoError(l.t, json.Unmarshal(text, &p))
+	p.Generation += int64(strings.Count(string(patch), `"spec":`))
+	l.putPod(&p)
+}
