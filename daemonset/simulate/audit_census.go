@@ -2,7 +2,6 @@ package simulate
 
 import (
 	"cmp"
-	"iter"
 	"maps"
 	"reflect"
 	"slices"
@@ -135,15 +134,15 @@ func (s *simulation) countStrays() {
 	}
 }
 
-// views iterates over all views of the last census. A rule that runs for most plans must read the tallies instead.
-func (s *simulation) views() iter.Seq[*view] {
-	return func(yield func(*view) bool) {
-		for _, n := range slices.Concat(s.nodes, s.census.strays) {
-			if n.view.node != nil && !yield(&n.view) {
-				return
-			}
+// views returns all views of the last census. A rule that runs for most plans must read the tallies instead.
+func (s *simulation) views() []*view {
+	views := make([]*view, 0, len(s.nodes))
+	for _, n := range slices.Concat(s.nodes, s.census.strays) {
+		if n.view.node != nil {
+			views = append(views, &n.view)
 		}
 	}
+	return views
 }
 
 // markAffected marks the nodes whose view can differ now that the attempt has followed a plan.

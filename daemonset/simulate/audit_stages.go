@@ -133,7 +133,7 @@ func (s *simulation) checkStages(a *audit) []Violation {
 			others = append(others, v.obj.Name)
 		}
 	}
-	others = append(others, a.filledEarly()...)
+	others = append(others, namesOf(a.filled, a.isFilledEarly)...)
 	return append(s.violation(PolicyWait, 0, len(others), others), s.checkPools(a, stage, members)...)
 }
 
@@ -152,15 +152,10 @@ func (a *attempt) canJoin(v *view, stage *rollout.Stage) bool {
 	return a.isMember(v, stage) || stage.Selector == nil && !a.recorded
 }
 
-// filledEarly returns the nodes without a pod that get the new template, although keepStable promises the stable one.
-func (a *audit) filledEarly() (names []string) {
-	for _, v := range a.filled {
-		if !v.downBefore && !listed(a.Record.Early, v.obj.Name) &&
-			!slices.ContainsFunc(a.Rules.Stages[:a.passed+1], func(stage *rollout.Stage) bool { return a.canJoin(v, stage) }) {
-			names = append(names, v.obj.Name)
-		}
-	}
-	return names
+// isFilledEarly reports whether a node without a pod gets the new template, although keepStable promises the stable one.
+func (a *audit) isFilledEarly(v *view) bool {
+	return !v.downBefore && !listed(a.Record.Early, v.obj.Name) &&
+		!slices.ContainsFunc(a.Rules.Stages[:a.passed+1], func(stage *rollout.Stage) bool { return a.canJoin(v, stage) })
 }
 
 // room returns how many more members of a pool can start. Removed members are replaced only up to twice its size.
@@ -196,7 +191,7 @@ func (s *simulation) failedBefore() int {
 		return 0
 	}
 	failed := len(list)
-	for v := range s.views() {
+	for _, v := range s.views() {
 		if listed(list, v.obj.Name) {
 			failed -= toInt(v.facts[countsAsFailed]) + toInt(v.done() || v.count.outdated > 0 && s.hasPulled(v.node))
 		}
