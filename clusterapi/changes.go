@@ -1,6 +1,8 @@
 package clusterapi
 
 import (
+	"cmp"
+
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -9,6 +11,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/events"
 	"github.com/daemonplan/daemonplan/expectations"
+	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
 // maxChanges is how many events can wait for one planner. They keep old versions of objects in memory.
@@ -199,8 +202,5 @@ func isNews[T any, P pointer[T]](s *state, known, prev, cur P) bool {
 
 // keyOf returns the key of the object before or after an event.
 func keyOf[T any, P pointer[T]](prev, cur P) types.NamespacedName {
-	if cur == nil {
-		cur = prev
-	}
-	return types.NamespacedName{Namespace: cur.GetNamespace(), Name: cur.GetName()}
+	return kube.KeyOf(cmp.Or(cur, prev))
 }

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
 // apply applies a plan. It reports whether the plan changed more than the status and the record.
@@ -112,9 +113,7 @@ func (s *simulation) writeRevision(c daemonset.RevisionChange) {
 	case daemonset.UpdateRevision:
 		s.each(func(planner *daemonset.Planner) { planner.PutRevision(c.Revision) })
 	case daemonset.DeleteRevision:
-		s.each(func(planner *daemonset.Planner) {
-			planner.RemoveRevision(types.NamespacedName{Namespace: c.Revision.Namespace, Name: c.Revision.Name})
-		})
+		s.each(func(planner *daemonset.Planner) { planner.RemoveRevision(kube.KeyOf(c.Revision)) })
 	}
 }
 

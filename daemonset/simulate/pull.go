@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -121,8 +122,6 @@ func (s *simulation) removePull(p *pod) bool {
 		return false
 	}
 	delete(s.pulls, p.obj.Name)
-	s.each(func(planner *daemonset.Planner) {
-		planner.RemovePod(types.NamespacedName{Namespace: p.obj.Namespace, Name: p.obj.Name})
-	})
+	s.each(func(planner *daemonset.Planner) { planner.RemovePod(kube.KeyOf(p.obj)) })
 	return true
 }

@@ -5,11 +5,11 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/capacity"
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
+	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
 // maxRejections is how many pods a kubelet fails. The next one never starts and stands for all later ones, so that the
@@ -106,7 +106,7 @@ func (s *simulation) preempt(p *pod, victims []*corev1.Pod) {
 	n, gone := p.node, s.now+s.duration(stopTime, p)
 	p.preempted = true
 	for _, victim := range victims {
-		key := types.NamespacedName{Namespace: victim.Namespace, Name: victim.Name}
+		key := kube.KeyOf(victim)
 		n.victims = append(n.victims, key.String())
 		if own := s.pods[key.Name]; own != nil && own.obj.Namespace == key.Namespace {
 			s.terminate(own, "")

@@ -7,9 +7,9 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/internal/lifecycle"
 	"github.com/daemonplan/daemonplan/rollout"
 )
@@ -187,9 +187,7 @@ func (s *simulation) remove(p *pod) bool {
 	}
 	s.pods[p.obj.Name] = nil
 	s.podTotal--
-	s.each(func(planner *daemonset.Planner) {
-		planner.RemovePod(types.NamespacedName{Namespace: p.obj.Namespace, Name: p.obj.Name})
-	})
+	s.each(func(planner *daemonset.Planner) { planner.RemovePod(kube.KeyOf(p.obj)) })
 	s.addEvent(p, Gone, "")
 	if p.node != nil {
 		p.node.pods = slices.DeleteFunc(p.node.pods, func(other *pod) bool { return other == p })
