@@ -1,6 +1,7 @@
 package fake
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -11,6 +12,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/internal/ptr"
 )
 
 // ListsPullPods implements clusterapi.PullPodLister.
@@ -71,7 +73,7 @@ func (c *Cluster) nextContainerStart(pod *corev1.Pod, behavior PodBehavior, sinc
 		default:
 			pod.Status.Phase = corev1.PodRunning
 		}
-		setPointerDefault(&pod.Status.StartTime, c.timestamp())
+		pod.Status.StartTime = cmp.Or(pod.Status.StartTime, ptr.To(c.timestamp()))
 		pod.Status.InitContainerStatuses = started(pod, pod.Spec.InitContainers, pod.Status.InitContainerStatuses, state)
 		pod.Status.ContainerStatuses = started(pod, pod.Spec.Containers, pod.Status.ContainerStatuses, state)
 		c.setCondition(pod, corev1.PodReady, corev1.ConditionFalse)

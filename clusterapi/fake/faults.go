@@ -1,6 +1,7 @@
 package fake
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -70,9 +71,7 @@ type Fault struct {
 func (cl *Client) Inject(fault Fault) {
 	cl.cluster.mu.Lock()
 	defer cl.cluster.mu.Unlock()
-	if fault.Times == 0 {
-		fault.Times = 1
-	}
+	fault.Times = cmp.Or(fault.Times, 1)
 	cl.faults = append(cl.faults, &fault)
 }
 

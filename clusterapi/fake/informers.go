@@ -1,6 +1,7 @@
 package fake
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"time"
@@ -41,11 +42,7 @@ func newEvent[T Object](s *store[T], old, obj T) Event {
 
 // object returns the kind and name of the object.
 func (e Event) object() string {
-	obj := e.New
-	if obj == nil {
-		obj = e.Old
-	}
-	return string(e.Kind) + " " + kube.KeyOf(obj).String()
+	return string(e.Kind) + " " + kube.KeyOf(cmp.Or(e.New, e.Old)).String()
 }
 
 // Handlers contains one function per kind. The old object is nil for an add, and the new one is nil for a

@@ -2,6 +2,7 @@ package fake
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -80,14 +81,11 @@ func (c *Cluster) replaceTemplate(ref daemonset.Ref, patch []byte) (*appsv1.Daem
 	if err := json.Unmarshal(patch, &given); err != nil {
 		return nil, apierrors.NewBadRequest("invalid patch: " + err.Error())
 	}
-	stored, err := c.daemonSets.find(keyOfRef(ref), given.UID, "")
+	ds, err := copied(c.daemonSets.find(keyOfRef(ref), given.UID, ""))
 	if err != nil {
 		return nil, err
 	}
-	ds := copyOf(stored)
 	ds.Spec.Template = given.Spec.Template
-	if given.ResourceVersion != "" {
-		ds.ResourceVersion = given.ResourceVersion
-	}
+	ds.ResourceVersion = cmp.Or(given.ResourceVersion, ds.ResourceVersion)
 	return c.daemonSets.update(ds)
 }

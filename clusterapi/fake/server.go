@@ -39,15 +39,12 @@ func (l objectList[T]) get(key types.NamespacedName) T {
 
 // update applies a change. The old object is nil for a create, and the new one for a delete.
 func (l *objectList[T]) update(old, obj T) {
-	if obj == nil {
-		if i, found := l.search(kube.KeyOf(old)); found {
-			*l = slices.Delete(*l, i, i+1)
-		}
-		return
-	}
-	if i, found := l.search(kube.KeyOf(obj)); found {
+	switch i, found := l.search(kube.KeyOf(cmp.Or(obj, old))); {
+	case found && obj == nil:
+		*l = slices.Delete(*l, i, i+1)
+	case found:
 		(*l)[i] = obj
-	} else {
+	case obj != nil:
 		*l = slices.Insert(*l, i, obj)
 	}
 }
@@ -246,13 +243,8 @@ func (s *store[T]) end(stored T, options metav1.DeleteOptions) {
 // gracePeriod returns how many seconds an object terminates. Only bound pods have a grace period.
 func gracePeriod(obj metav1.Object, requested *int64) int64 {
 	pod, ok := obj.(*corev1.Pod)
-	switch {
-	case !ok || pod.Spec.NodeName == "" || kube.Finished(pod):
+	if !ok || pod.Spec.NodeName == "" || kube.Finished(pod) {
 		return 0
-	case requested != nil:
-		return *requested
-	case pod.Spec.TerminationGracePeriodSeconds != nil:
-		return *pod.Spec.TerminationGracePeriodSeconds
 	}
-	return corev1.DefaultTerminationGracePeriodSeconds
+	return *cmp.Or(requested, pod.Spec.TerminationGracePeriodSeconds) // setPodDefaults gives every stored pod a value
 }

@@ -1,6 +1,8 @@
 package fake
 
 import (
+	"cmp"
+
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
@@ -12,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"github.com/daemonplan/daemonplan/internal/kube"
+	"github.com/daemonplan/daemonplan/internal/ptr"
 )
 
 // rules is the behavior of the API server that differs between kinds. The stored object is nil during a
@@ -57,21 +60,9 @@ func podRules() rules[*corev1.Pod] {
 }
 
 func setPodDefaults(spec *corev1.PodSpec) {
-	setDefault(&spec.RestartPolicy, corev1.RestartPolicyAlways)
-	setDefault(&spec.DNSPolicy, corev1.DNSClusterFirst)
-	setPointerDefault(&spec.TerminationGracePeriodSeconds, corev1.DefaultTerminationGracePeriodSeconds)
-}
-
-func setDefault[V comparable](field *V, value V) {
-	if *field == *new(V) {
-		*field = value
-	}
-}
-
-func setPointerDefault[V any](field **V, value V) {
-	if *field == nil {
-		*field = &value
-	}
+	spec.RestartPolicy = cmp.Or(spec.RestartPolicy, corev1.RestartPolicyAlways)
+	spec.DNSPolicy = cmp.Or(spec.DNSPolicy, corev1.DNSClusterFirst)
+	spec.TerminationGracePeriodSeconds = cmp.Or(spec.TerminationGracePeriodSeconds, ptr.To(int64(corev1.DefaultTerminationGracePeriodSeconds)))
 }
 
 func validatePodSpec(spec *corev1.PodSpec, path *field.Path) field.ErrorList {
@@ -110,13 +101,13 @@ func daemonSetRules() rules[*appsv1.DaemonSet] {
 
 func setDaemonSetDefaults(spec *appsv1.DaemonSetSpec) {
 	setPodDefaults(&spec.Template.Spec)
-	setPointerDefault(&spec.RevisionHistoryLimit, 10)
+	spec.RevisionHistoryLimit = cmp.Or(spec.RevisionHistoryLimit, ptr.To(int32(10)))
 	strategy := &spec.UpdateStrategy
-	setDefault(&strategy.Type, appsv1.RollingUpdateDaemonSetStrategyType)
+	strategy.Type = cmp.Or(strategy.Type, appsv1.RollingUpdateDaemonSetStrategyType)
 	if strategy.Type == appsv1.RollingUpdateDaemonSetStrategyType {
-		setPointerDefault(&strategy.RollingUpdate, appsv1.RollingUpdateDaemonSet{})
-		setPointerDefault(&strategy.RollingUpdate.MaxUnavailable, intstr.FromInt32(1))
-		setPointerDefault(&strategy.RollingUpdate.MaxSurge, intstr.FromInt32(0))
+		strategy.RollingUpdate = cmp.Or(strategy.RollingUpdate, &appsv1.RollingUpdateDaemonSet{})
+		strategy.RollingUpdate.MaxUnavailable = cmp.Or(strategy.RollingUpdate.MaxUnavailable, ptr.To(intstr.FromInt32(1)))
+		strategy.RollingUpdate.MaxSurge = cmp.Or(strategy.RollingUpdate.MaxSurge, ptr.To(intstr.FromInt32(0)))
 	}
 }
 

@@ -53,7 +53,7 @@ var imports = map[string][]string{
 	"clusterapi/steering":             {"internal/kube", "clusterapi", "daemonset", "daemonset/steer", "placement", "rollout", "rollout/policy"},
 	"clusterapi/trim":                 {"internal/kube", "placement", "internal/deploytool"},
 	"clusterapi/contract":             {"clusterapi", "daemonset", "placement"},
-	"clusterapi/fake":                 {"internal/kube", "clusterapi", "daemonset", "placement", "rollout", "backoff", "expectations", "internal/lifecycle"},
+	"clusterapi/fake":                 {"internal/kube", "clusterapi", "daemonset", "placement", "rollout", "backoff", "expectations", "internal/lifecycle", "internal/ptr"},
 }
 
 // TestImports compares the imports with the table. Examples may import all packages except internal.
