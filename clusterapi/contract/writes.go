@@ -194,18 +194,15 @@ func testDeleteRevision(s *suite) {
 }
 
 func testUpdateRevision(s *suite) {
-	testUpdate(s, updates[*appsv1.ControllerRevision]{
-		create: func() *appsv1.ControllerRevision { return create(s, s.revision("one", nil)) },
-		update: s.API.UpdateRevision,
-		changes: []func(revision *appsv1.ControllerRevision){
-			func(revision *appsv1.ControllerRevision) {
-				revision.Revision = 9
-				revision.Labels = map[string]string{"new": "1"}
-				revision.Annotations["new"] = "1"
-			},
-			func(revision *appsv1.ControllerRevision) { revision.Labels, revision.Annotations = nil, nil },
+	newRevision := func() *appsv1.ControllerRevision { return create(s, s.revision("one", nil)) }
+	testUpdate(s, newRevision, s.API.UpdateRevision,
+		func(revision *appsv1.ControllerRevision) {
+			revision.Revision = 9
+			revision.Labels = map[string]string{"new": "1"}
+			revision.Annotations["new"] = "1"
 		},
-	})
+		func(revision *appsv1.ControllerRevision) { revision.Labels, revision.Annotations = nil, nil },
+	)
 }
 
 // templatePatch returns the patch of a rollback, because clusterapi.Writer promises this.
@@ -225,22 +222,19 @@ func templatePatch(s *suite, ds *appsv1.DaemonSet) []byte {
 }
 
 func testPatchDaemonSet(s *suite) {
-	testUpdate(s, updates[*appsv1.DaemonSet]{
-		create: s.daemonSet,
-		update: func(ctx context.Context, ds *appsv1.DaemonSet) (*appsv1.DaemonSet, error) {
-			return s.API.PatchDaemonSet(ctx, refOf(ds), templatePatch(s, ds))
+	patch := func(ctx context.Context, ds *appsv1.DaemonSet) (*appsv1.DaemonSet, error) {
+		return s.API.PatchDaemonSet(ctx, refOf(ds), templatePatch(s, ds))
+	}
+	testUpdate(s, s.daemonSet, patch,
+		func(ds *appsv1.DaemonSet) {
+			ds.Spec.Template.Annotations = map[string]string{"new": "1"}
+			countTemplate(ds)
 		},
-		changes: []func(ds *appsv1.DaemonSet){
-			func(ds *appsv1.DaemonSet) {
-				ds.Spec.Template.Annotations = map[string]string{"new": "1"}
-				countTemplate(ds)
-			},
-			func(ds *appsv1.DaemonSet) {
-				ds.Spec.Template.Annotations = nil // a patch without "$patch" would merge the annotations
-				countTemplate(ds)
-			},
+		func(ds *appsv1.DaemonSet) {
+			ds.Spec.Template.Annotations = nil // a patch without "$patch" would merge the annotations
+			countTemplate(ds)
 		},
-	})
+	)
 }
 
 // countTemplate increments the generation, as the server does when the template changes.
@@ -253,41 +247,30 @@ func countTemplate(ds *appsv1.DaemonSet) {
 
 func testUpdateStatus(s *suite) {
 	collisions := int32(8)
-	testUpdate(s, updates[*appsv1.DaemonSet]{
-		create: s.daemonSet,
-		update: s.API.UpdateStatus,
-		changes: []func(ds *appsv1.DaemonSet){
-			func(ds *appsv1.DaemonSet) {
-				ds.Status = appsv1.DaemonSetStatus{
-					CurrentNumberScheduled: 1, NumberMisscheduled: 2, DesiredNumberScheduled: 3, NumberReady: 4,
-					ObservedGeneration: 1, UpdatedNumberScheduled: 5, NumberAvailable: 6, NumberUnavailable: 7, CollisionCount: &collisions,
-					Conditions: []appsv1.DaemonSetCondition{{
-						Type: "Contract", Status: corev1.ConditionTrue, Reason: "Contract", LastTransitionTime: metav1.Unix(1700000000, 0),
-					}},
-				}
-			},
-			func(ds *appsv1.DaemonSet) { ds.Status.NumberReady, ds.Status.Conditions = 0, nil },
+	testUpdate(s, s.daemonSet, s.API.UpdateStatus,
+		func(ds *appsv1.DaemonSet) {
+			ds.Status = appsv1.DaemonSetStatus{
+				CurrentNumberScheduled: 1, NumberMisscheduled: 2, DesiredNumberScheduled: 3, NumberReady: 4,
+				ObservedGeneration: 1, UpdatedNumberScheduled: 5, NumberAvailable: 6, NumberUnavailable: 7, CollisionCount: &collisions,
+				Conditions: []appsv1.DaemonSetCondition{{
+					Type: "Contract", Status: corev1.ConditionTrue, Reason: "Contract", LastTransitionTime: metav1.Unix(1700000000, 0),
+				}},
+			}
 		},
-	})
+		func(ds *appsv1.DaemonSet) { ds.Status.NumberReady, ds.Status.Conditions = 0, nil },
+	)
 }
 
-// updates contains a method that replaces objects, and the changes to test.
-type updates[T object] struct {
-	create  func() T
-	update  func(ctx context.Context, obj T) (T, error)
-	changes []func(obj T)
-}
-
-// testUpdate makes all changes. Then it tries to update a stale, a recreated and a deleted object.
-func testUpdate[T object](s *suite, u updates[T]) {
+// testUpdate makes all changes with a method that replaces objects. Then it tries to update a stale, a recreated and a deleted object.
+func testUpdate[T object](s *suite, createOne func() T, update func(context.Context, T) (T, error), changes ...func(T)) {
 	s.Helper()
-	first := u.create()
+	first := createOne()
 	stored := first
-	for _, change := range u.changes {
+	for _, change := range changes {
 		s.rule = ruleChange
 		given := normalized(stored)
 		change(given)
-		result, err := u.update(s.Context(), given)
+		result, err := update(s.Context(), given)
 		require.NoError(s, err)
 		stored = get(s, stored)
 		requireVersions(s, given, stored)
@@ -297,23 +280,23 @@ func testUpdate[T object](s *suite, u updates[T]) {
 		requireEqual(s, "the result", stored, result)
 	}
 	s.rule = ruleOldVersion
-	u.changes[0](first)
-	_, err := u.update(s.Context(), first)
+	changes[0](first)
+	_, err := update(s.Context(), first)
 	require.True(s, apierrors.IsConflict(err), "an update with an old resource version returned %v", err)
 	requireEqual(s, "the object after a conflict", stored, get(s, stored))
 
 	s.rule = ruleRecreated
 	s.Delete(s.T, stored)
-	recreated := u.create()
+	recreated := createOne()
 	for _, version := range []string{stored.GetResourceVersion(), recreated.GetResourceVersion()} {
 		first.SetResourceVersion(version)
-		_, err = u.update(s.Context(), first)
+		_, err = update(s.Context(), first)
 		require.True(s, apierrors.IsConflict(err), "an update of a recreated object returned %v", err)
 		requireEqual(s, "the recreated object", recreated, get(s, recreated))
 	}
 	s.rule = ruleWriteMissing
 	s.Delete(s.T, recreated)
-	_, err = u.update(s.Context(), first)
+	_, err = update(s.Context(), first)
 	require.True(s, apierrors.IsNotFound(err), "an update of a deleted object returned %v", err)
 }
 
