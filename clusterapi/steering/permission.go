@@ -3,15 +3,14 @@ package steering
 import (
 	"context"
 	"slices"
-	"sync"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/daemonplan/daemonplan/daemonset/steer"
+	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
 const (
@@ -19,14 +18,8 @@ const (
 	reviewTimeout  = 10 * time.Second // for one review, because other DaemonSets can wait for the worker
 )
 
-// permissions knows for which DaemonSets the program may write the record of a rollout. A refused write is no proof, because
-// a webhook can refuse it too. The update must then stop, and not continue with fewer promises.
-type permissions struct {
-	client Client
-	known  sync.Map // the permission by the key of the DaemonSet
-}
-
-// permission is the result of the last review.
+// permission is the result of the last review whether the program may write the record of a rollout. A refused write is no proof,
+// because a webhook can refuse it too. The update must then stop, and not continue with fewer promises.
 type permission struct {
 	allowed    bool
 	refused    bool // a write was forbidden since the review
@@ -36,16 +29,16 @@ type permission struct {
 
 // mayRecord reports whether the program may update the revisions of the DaemonSet. A permission holds until a write is
 // forbidden. A missing one is reviewed for each generation, and after reviewInterval.
-func (p *permissions) mayRecord(ctx context.Context, ds *appsv1.DaemonSet, now time.Time) bool {
-	key := types.NamespacedName{Namespace: ds.Namespace, Name: ds.Name}
-	entry, _ := p.known.Load(key)
+func (s *syncer) mayRecord(ctx context.Context, ds *appsv1.DaemonSet, now time.Time) bool {
+	key := kube.KeyOf(ds)
+	entry, _ := s.permissions.Load(key)
 	last, _ := entry.(permission)
 	if last.allowed || last.generation == ds.Generation && now.Sub(last.reviewed) < reviewInterval {
 		return last.allowed
 	}
 	ctx, cancel := context.WithTimeout(ctx, reviewTimeout)
 	defer cancel()
-	allowed, err := p.client.MayUpdateRevisions(ctx, ds.Namespace)
+	allowed, err := s.client.MayUpdateRevisions(ctx, ds.Namespace)
 	switch {
 	case apierrors.IsForbidden(err): // only a write can tell
 		allowed = !last.refused
@@ -54,13 +47,6 @@ func (p *permissions) mayRecord(ctx context.Context, ds *appsv1.DaemonSet, now t
 			return c.Type == steer.Recorded && c.Status == corev1.ConditionTrue
 		})
 	}
-	p.known.Store(key, permission{allowed: allowed, generation: ds.Generation, reviewed: now})
+	s.permissions.Store(key, permission{allowed: allowed, generation: ds.Generation, reviewed: now})
 	return allowed
 }
-
-// refused makes the next sync review the permission.
-func (p *permissions) refused(key types.NamespacedName) {
-	p.known.Store(key, permission{refused: true})
-}
-
-func (p *permissions) forget(key types.NamespacedName) { p.known.Delete(key) }

@@ -99,7 +99,7 @@ func Configure(cfg *clusterapi.Config, client Client, o Options) (func(*clustera
 		plan.Policy = defaults.Policy
 	}
 	plan.Policy, plan.Placement.ComparisonTolerations = o.complete(plan.Policy), defaults.Placement.ComparisonTolerations
-	s := &syncer{Options: o, client: client, plan: plan, steers: cfg.Select, dryRun: cfg.DryRun, permissions: permissions{client: client}}
+	s := &syncer{Options: o, client: client, plan: plan, steers: cfg.Select, dryRun: cfg.DryRun}
 	cfg.Options, cfg.Select, cfg.Conditions = plan, s.selects, false
 	return func(d *clusterapi.Driver) clusterapi.Syncer {
 		s.driver = d

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"sync"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -26,7 +27,7 @@ type syncer struct {
 	plan        daemonset.Options
 	steers      func(*appsv1.DaemonSet) bool
 	dryRun      bool
-	permissions permissions
+	permissions sync.Map // the permission by the key of the DaemonSet
 }
 
 // decision is what one sync does.
@@ -58,12 +59,12 @@ func (s *syncer) Sync(ctx context.Context, key types.NamespacedName) (clusterapi
 		return plan, err
 	})
 	if result.NotFound {
-		s.permissions.forget(key)
+		s.permissions.Delete(key)
 		return result, s.report(ctx, key, nil)
 	}
 	if failed := (*clusterapi.ApplyError)(nil); errors.As(err, &failed) && failed.Verb == clusterapi.UpdateRevision {
 		if apierrors.IsForbidden(failed) {
-			s.permissions.refused(key)
+			s.permissions.Store(key, permission{refused: true}) // the next sync reviews it
 		}
 		return result, errors.Join(err, s.writeConditions(ctx, observed, withoutPhase(observed.DaemonSet(), next.Conditions)))
 	}
@@ -76,7 +77,7 @@ func (s *syncer) Sync(ctx context.Context, key types.NamespacedName) (clusterapi
 // decide plans with the Planner of the Driver, which evaluates only the nodes that have changed.
 func (s *syncer) decide(ctx context.Context, o *clusterapi.Observation) (decision, error) {
 	options, makePlan := steer.Options{Plan: s.plan, Program: s.Program}, s.driver.PlanWithoutRecord
-	if options.Record = !s.plan.NoRecord && s.permissions.mayRecord(ctx, o.DaemonSet(), o.Now()); options.Record {
+	if options.Record = !s.plan.NoRecord && s.mayRecord(ctx, o.DaemonSet(), o.Now()); options.Record {
 		makePlan = s.driver.Plan
 	}
 	plan, err := makePlan(o)
