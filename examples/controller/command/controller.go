@@ -17,7 +17,8 @@ const ClassAnnotation = "daemonplan.dev/class"
 
 // Controller returns the program that replaces the DaemonSet controller of kube-controller-manager.
 func Controller() *Program {
-	c := &controller{podNames: podNames{newChoice("unique", "deterministic")}}
+	c := &controller{podNames: newChoice("unique", "deterministic")}
+	c.podNames.deprecated = []string{serverPodNames}
 	return &Program{
 		Name: "daemonplan-controller",
 		Help: `replaces the DaemonSet controller of kube-controller-manager.
@@ -31,7 +32,7 @@ With --dry-run, the program only reports changes, and both controllers can run a
 // controller contains the values of the flags that only the controller has.
 type controller struct {
 	class     string
-	podNames  podNames
+	podNames  choice
 	placePods bool
 }
 

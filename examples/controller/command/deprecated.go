@@ -45,16 +45,5 @@ func addDeprecatedFlags(o *options, f *flag.FlagSet) {
 	})
 }
 
-// podNames is the flag --pod-names. It also accepts the deprecated value "server".
-type podNames struct{ choice }
-
+// serverPodNames is a deprecated value of the flag --pod-names.
 const serverPodNames = "server"
-
-// Set implements flag.Value.
-func (p *podNames) Set(value string) error {
-	if value == serverPodNames {
-		p.value = value
-		return nil
-	}
-	return p.choice.Set(value)
-}

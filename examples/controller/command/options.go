@@ -37,17 +37,18 @@ type options struct {
 
 // choice is a flag with a fixed set of values. The first value is the default.
 type choice struct {
-	value  string
-	values []string
+	value      string
+	values     []string
+	deprecated []string // also accepted, but no message names them
 }
 
-func newChoice(values ...string) choice { return choice{values[0], values} }
+func newChoice(values ...string) choice { return choice{value: values[0], values: values} }
 
 func (c *choice) String() string { return c.value }
 
 // Set implements flag.Value.
 func (c *choice) Set(value string) error {
-	if !slices.Contains(c.values, value) {
+	if !slices.Contains(c.values, value) && !slices.Contains(c.deprecated, value) {
 		return fmt.Errorf("must be %s", strings.Join(c.values, " or "))
 	}
 	c.value = value
