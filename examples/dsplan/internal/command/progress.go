@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -20,11 +21,12 @@ const (
 // progress shows on a terminal what a command does, in one line that it rewrites in place. It is also the standard error of
 // the command: a message removes the line first.
 type progress struct {
-	io.Writer                                   // standard error
-	terminal  bool                              // if it is false, nothing is shown
-	start     time.Time                         // of the command
-	simulated atomic.Pointer[simulate.Progress] // of the running simulation; nil if none runs
-	stop      func()                            // removes the line; nil if there is none
+	io.Writer                                    // standard error
+	terminal   bool                              // if it is false, nothing is shown
+	start      time.Time                         // of the command
+	simulated  atomic.Pointer[simulate.Progress] // of the running simulation; nil if none runs
+	quit       chan struct{}                     // ends refresh; nil if there is no line
+	refreshing sync.WaitGroup
 }
 
 func newProgress(w io.Writer) *progress {
@@ -50,37 +52,30 @@ func (p *progress) Write(message []byte) (int, error) {
 // show shows an activity and its duration until the next call of clear.
 func (p *progress) show(activity string) {
 	p.clear()
-	if !p.terminal {
-		return
+	if p.terminal {
+		p.quit = make(chan struct{})
+		p.refreshing.Go(func() { p.refresh(activity) })
 	}
-	quit, done := make(chan struct{}), make(chan struct{})
-	p.stop = func() {
-		close(quit)
-		<-done
-	}
-	go func() {
-		defer close(done)
-		p.refresh(activity, quit)
-	}()
 }
 
 // clear removes the line. Commands must call it before they write to standard output.
 func (p *progress) clear() {
-	if p.stop != nil {
-		p.stop()
-		p.stop = nil
+	if p.quit != nil {
+		close(p.quit)
+		p.refreshing.Wait()
+		p.quit = nil
 	}
 	p.simulated.Store(nil)
 }
 
-// refresh rewrites the line until the channel is closed, and then removes it.
-func (p *progress) refresh(activity string, quit <-chan struct{}) {
+// refresh rewrites the line until quit is closed, and then removes it.
+func (p *progress) refresh(activity string) {
 	begin := time.Now()
 	timer := time.NewTimer(time.Until(p.start.Add(quietTime)))
 	defer timer.Stop()
 	for shown := false; ; shown = true {
 		select {
-		case <-quit:
+		case <-p.quit:
 			if shown {
 				_, _ = io.WriteString(p.Writer, clearLine)
 			}
