@@ -34,16 +34,10 @@ func Write(w io.Writer, results []simulate.Result) error {
 	}
 	parts := []string{"{{title}}", html.EscapeString(strings.Join(names, ", ")), "{{data}}", string(encoded)}
 	for _, name := range []string{"style.css", "data.js", "chart.js", "grid.js", "page.js"} {
-		content, err := files.ReadFile(name)
-		if err != nil {
-			return err
-		}
+		content, _ := files.ReadFile(name) // cannot fail for an embedded file
 		parts = append(parts, "{{"+name+"}}", string(content))
 	}
-	page, err := files.ReadFile("page.html")
-	if err != nil {
-		return err
-	}
+	page, _ := files.ReadFile("page.html")
 	_, err = strings.NewReplacer(parts...).WriteString(w, string(page))
 	return err
 }
