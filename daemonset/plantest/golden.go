@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/google/go-cmp/cmp"
@@ -133,9 +134,6 @@ func Compute(t T, s daemonset.Snapshot) daemonset.Plan {
 }
 
 func updating() bool {
-	switch strings.ToLower(strings.TrimSpace(os.Getenv("UPDATE_GOLDEN"))) {
-	case "", "0", "f", "false", "n", "no", "off":
-		return false
-	}
-	return true
+	value := strings.ToLower(strings.TrimSpace(os.Getenv("UPDATE_GOLDEN")))
+	return !slices.Contains([]string{"", "0", "f", "false", "n", "no", "off"}, value)
 }

@@ -2,6 +2,7 @@ package plantest
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -65,14 +66,10 @@ func Unreachable() NodeOption {
 }
 
 func parseTaint(text string) corev1.Taint {
-	rest, effect, ok := strings.Cut(text, ":")
+	rest, effect, _ := strings.Cut(text, ":")
 	key, value, _ := strings.Cut(rest, "=")
-	switch corev1.TaintEffect(effect) {
-	case corev1.TaintEffectNoSchedule, corev1.TaintEffectPreferNoSchedule, corev1.TaintEffectNoExecute:
-	default:
-		ok = false
-	}
-	if !ok || key == "" {
+	effects := []corev1.TaintEffect{corev1.TaintEffectNoSchedule, corev1.TaintEffectPreferNoSchedule, corev1.TaintEffectNoExecute}
+	if key == "" || !slices.Contains(effects, corev1.TaintEffect(effect)) {
 		panic(fmt.Sprintf("plantest: %q is not a taint; want key=value:Effect or key:Effect", text))
 	}
 	return corev1.Taint{Key: key, Value: value, Effect: corev1.TaintEffect(effect)}
