@@ -1,6 +1,7 @@
 package clusterapi
 
 import (
+	"cmp"
 	"errors"
 	"log/slog"
 	"time"
@@ -74,9 +75,7 @@ func (c Config) withDefaults() (Config, error) {
 	if c.Select == nil {
 		c.Select = func(*appsv1.DaemonSet) bool { return true }
 	}
-	if c.Backoff == nil {
-		c.Backoff = &backoff.Store{Policy: c.Options.Backoff}
-	}
+	c.Backoff = cmp.Or(c.Backoff, &backoff.Store{Policy: c.Options.Backoff})
 	if c.Options.Backoff != (backoff.Policy{}) && c.Options.Backoff != c.Backoff.Policy {
 		return c, errors.New("clusterapi: Config.Options.Backoff differs from the policy of Config.Backoff")
 	}
@@ -85,8 +84,6 @@ func (c Config) withDefaults() (Config, error) {
 	if c.Now == nil {
 		c.Now = time.Now //nolint:forbidigo // the only clock of the Driver
 	}
-	if c.Logger == nil {
-		c.Logger = slog.New(slog.DiscardHandler)
-	}
+	c.Logger = cmp.Or(c.Logger, slog.New(slog.DiscardHandler))
 	return c, nil
 }

@@ -89,12 +89,8 @@ func New(cfg Config) (*Controller, error) {
 	cfg.Name = cmp.Or(cfg.Name, DefaultName)
 	cfg.CacheSyncTimeout = cmp.Or(cfg.CacheSyncTimeout, DefaultCacheSyncTimeout)
 	cfg.Runner.Cooldown = cmp.Or(cfg.Runner.Cooldown, 50*time.Millisecond)
-	if cfg.Logger == nil {
-		cfg.Logger = slog.New(slog.DiscardHandler)
-	}
-	if cfg.Driver.Logger == nil {
-		cfg.Driver.Logger = cfg.Logger
-	}
+	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
+	cfg.Driver.Logger = cmp.Or(cfg.Driver.Logger, cfg.Logger)
 	if cfg.Factory == nil {
 		cfg.Factory = newFactory(cfg)
 	}

@@ -49,9 +49,6 @@ func newElection(cfg Config) (*election, error) {
 	if leader.Namespace == "" || leader.Name == "" {
 		return nil, errors.New("clientgo: LeaderConfig needs a Namespace and a Name")
 	}
-	if leader.Client == nil {
-		leader.Client = cfg.Client
-	}
 	host, err := os.Hostname()
 	if err != nil {
 		return nil, fmt.Errorf("clientgo: the identity in the leader election: %w", err)
@@ -60,7 +57,7 @@ func newElection(cfg Config) (*election, error) {
 	e := &election{deadline: cmp.Or(leader.RenewDeadline, DefaultRenewDeadline), logger: cfg.Logger, started: make(chan context.Context, 1)}
 	e.lock = &resourcelock.LeaseLock{
 		LeaseMeta:  metav1.ObjectMeta{Namespace: leader.Namespace, Name: leader.Name},
-		Client:     leader.Client.CoordinationV1(),
+		Client:     cmp.Or(leader.Client, cfg.Client).CoordinationV1(),
 		LockConfig: resourcelock.ResourceLockConfig{Identity: identity},
 	}
 	e.elector, err = leaderelection.NewLeaderElector(leaderelection.LeaderElectionConfig{

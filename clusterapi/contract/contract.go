@@ -16,6 +16,7 @@
 package contract
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"testing"
@@ -106,9 +107,7 @@ func Test(t *testing.T, newHarness func(t *testing.T) Harness) {
 	for _, part := range slices.Concat(methodParts(), readParts(), writeParts()) {
 		t.Run(part.name, func(t *testing.T) {
 			h := newHarness(t)
-			if h.Timeout == 0 {
-				h.Timeout = 30 * time.Second
-			}
+			h.Timeout = cmp.Or(h.Timeout, 30*time.Second)
 			s := &suite{T: t, Harness: h, hangs: &hangs}
 			s.checkCapabilities(part.needs)
 			defer func() {
