@@ -53,12 +53,13 @@ func Named(name string) PodOption {
 
 // ReadyFor sets how long the pod has been ready.
 func ReadyFor(d time.Duration) PodOption {
-	return func(pod *corev1.Pod) {
-		pod.Status.Phase = corev1.PodRunning
-		pod.Status.Conditions = []corev1.PodCondition{{
-			Type: corev1.PodReady, Status: corev1.ConditionTrue, LastTransitionTime: metav1.NewTime(Now().Add(-d)),
-		}}
-	}
+	return func(pod *corev1.Pod) { setStatus(pod, corev1.PodRunning, corev1.ConditionTrue, Now().Add(-d)) }
+}
+
+// setStatus sets the phase, and makes Ready the only condition.
+func setStatus(pod *corev1.Pod, phase corev1.PodPhase, ready corev1.ConditionStatus, since time.Time) {
+	pod.Status.Phase = phase
+	pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: ready, LastTransitionTime: metav1.NewTime(since)}}
 }
 
 // Running adds the container statuses that a kubelet reports for a ready pod. An update in place needs their IDs.
@@ -95,12 +96,7 @@ func NotReady() PodOption { return notReady(corev1.PodRunning) }
 func Failed() PodOption { return notReady(corev1.PodFailed) }
 
 func notReady(phase corev1.PodPhase) PodOption {
-	return func(pod *corev1.Pod) {
-		pod.Status.Phase = phase
-		pod.Status.Conditions = []corev1.PodCondition{{
-			Type: corev1.PodReady, Status: corev1.ConditionFalse, LastTransitionTime: pod.CreationTimestamp,
-		}}
-	}
+	return func(pod *corev1.Pod) { setStatus(pod, phase, corev1.ConditionFalse, pod.CreationTimestamp.Time) }
 }
 
 // Terminating deletes the pod. It has 30 seconds left to terminate.
