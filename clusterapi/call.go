@@ -23,7 +23,7 @@ const (
 var ErrAdapter = errors.New("the adapter broke the contract of ClusterAPI")
 
 // call runs one call with its time limit. It does not start the call if ctx is done.
-func (d *Driver) call(ctx context.Context, f func(context.Context) error) error {
+func call(ctx context.Context, f func(context.Context) error) error {
 	if ctx.Err() != nil {
 		return context.Cause(ctx)
 	}
@@ -35,12 +35,12 @@ func (d *Driver) call(ctx context.Context, f func(context.Context) error) error 
 	return f(limited)
 }
 
-// callForObject runs a call that returns an object, and checks that it is the requested one. An empty name or
+// callForObject calls a method that returns an object, and checks that it is the requested one. An empty name or
 // UID in ref matches every object.
-func callForObject[T any, P pointer[T]](ctx context.Context, d *Driver, ref daemonset.Ref, f func(context.Context) (P, error)) (P, error) {
+func callForObject[A, T any, P pointer[T]](ctx context.Context, ref daemonset.Ref, method func(context.Context, A) (P, error), argument A) (P, error) {
 	var got P
-	err := d.call(ctx, func(ctx context.Context) (err error) {
-		got, err = f(ctx)
+	err := call(ctx, func(ctx context.Context) (err error) {
+		got, err = method(ctx, argument)
 		return err
 	})
 	if err != nil {
@@ -54,4 +54,9 @@ func callForObject[T any, P pointer[T]](ctx context.Context, d *Driver, ref daem
 			ErrAdapter, got, got.GetNamespace(), got.GetName(), got.GetUID(), ref.Namespace, ref.Name, ref.UID)
 	}
 	return got, nil
+}
+
+// callPatch is callForObject for a method that patches the object.
+func callPatch[T any, P pointer[T]](ctx context.Context, ref daemonset.Ref, method func(context.Context, daemonset.Ref, []byte) (P, error), patch []byte) (P, error) {
+	return callForObject(ctx, ref, func(ctx context.Context, patch []byte) (P, error) { return method(ctx, ref, patch) }, patch)
 }

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
-	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -49,9 +48,7 @@ func (a *applier) checkAdoption(ctx context.Context) error {
 // errDaemonSetChanged.
 func (a *applier) getDaemonSet(ctx context.Context) (*appsv1.DaemonSet, error) {
 	ref := daemonset.Ref{Namespace: a.key.Namespace, Name: a.key.Name}
-	ds, err := callForObject(ctx, a.Driver, ref, func(ctx context.Context) (*appsv1.DaemonSet, error) {
-		return a.cfg.API.GetDaemonSet(ctx, a.key)
-	})
+	ds, err := callForObject(ctx, ref, a.cfg.API.GetDaemonSet, a.key)
 	if apierrors.IsNotFound(err) || err == nil && (ds.UID != a.state.uid || !a.cfg.Select(ds)) {
 		return nil, errDaemonSetChanged
 	}
@@ -77,9 +74,7 @@ func (a *applier) claim(ctx context.Context, claim daemonset.Claim) error {
 	if claim.Kind == daemonset.PodKind {
 		return a.patchPod(ctx, claim.Ref, metadata)
 	}
-	revision, err := callForObject(ctx, a.Driver, claim.Ref, func(ctx context.Context) (*appsv1.ControllerRevision, error) {
-		return a.cfg.API.PatchRevision(ctx, claim.Ref, mergePatch(metadata))
-	})
+	revision, err := callPatch(ctx, claim.Ref, a.cfg.API.PatchRevision, mergePatch(metadata))
 	return a.updated(daemonset.RevisionKind, revision, err)
 }
 
@@ -95,9 +90,7 @@ func (a *applier) applyRelabels(ctx context.Context) {
 }
 
 func (a *applier) patchPod(ctx context.Context, ref daemonset.Ref, metadata map[string]any) error {
-	pod, err := callForObject(ctx, a.Driver, ref, func(ctx context.Context) (*corev1.Pod, error) {
-		return a.cfg.API.PatchPod(ctx, ref, mergePatch(metadata))
-	})
+	pod, err := callPatch(ctx, ref, a.cfg.API.PatchPod, mergePatch(metadata))
 	return a.updated(daemonset.PodKind, pod, err)
 }
 

@@ -155,7 +155,7 @@ func (d *Driver) load(ctx context.Context, key types.NamespacedName, s *state) e
 	}
 	s.lostEvents = false
 	var objects daemonset.Objects
-	err := d.call(ctx, func(ctx context.Context) (err error) {
+	err := call(ctx, func(ctx context.Context) (err error) {
 		d.unlocked(func() { objects, err = d.cfg.API.Observe(ctx, key) })
 		return err
 	})

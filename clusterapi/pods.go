@@ -72,9 +72,7 @@ func (a *applier) createPod(ctx context.Context, c daemonset.PodCreate) Write {
 		return w
 	}
 	w.Ref = daemonset.Ref{Namespace: pod.Namespace, Name: pod.Name}
-	stored, err := callForObject(ctx, a.Driver, w.Ref, func(ctx context.Context) (*corev1.Pod, error) {
-		return a.cfg.API.CreatePod(ctx, pod)
-	})
+	stored, err := callForObject(ctx, w.Ref, a.cfg.API.CreatePod, pod)
 	created, leaked := err == nil, false
 	if created {
 		w.Ref.UID = stored.UID
@@ -82,7 +80,7 @@ func (a *applier) createPod(ctx context.Context, c daemonset.PodCreate) Write {
 	}
 	if leaked {
 		// If the deletion fails, the pod stays. The next sync must not wait until the cache shows the pod.
-		_ = a.call(ctx, func(ctx context.Context) error { return a.cfg.API.DeletePod(ctx, w.Ref) })
+		_ = call(ctx, func(ctx context.Context) error { return a.cfg.API.DeletePod(ctx, w.Ref) })
 		w.Ref.UID = ""
 	}
 	if !apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause) { // otherwise no pod is needed any more
@@ -155,7 +153,7 @@ func deleteWrite(d daemonset.PodDelete) Write {
 }
 
 func (a *applier) deletePod(ctx context.Context, d daemonset.PodDelete) Write {
-	err := a.call(ctx, func(ctx context.Context) error { return a.cfg.API.DeletePod(ctx, d.Pod) })
+	err := call(ctx, func(ctx context.Context) error { return a.cfg.API.DeletePod(ctx, d.Pod) })
 	w := deleteWrite(d).after(err, apierrors.IsNotFound(err) || apierrors.IsConflict(err)) // no pod has this UID
 	if w.Outcome == Failed {
 		return w

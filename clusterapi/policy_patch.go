@@ -21,15 +21,15 @@ var errNoUpdater = errors.New("the adapter does not implement clusterapi.PodUpda
 // sendPatch deletes the pod instead if it cannot be updated in place.
 func (a *applier) sendPatch(ctx context.Context, m methodWrite) Write {
 	w := m.Write
-	stored, err := callForObject(ctx, a.Driver, w.Ref, func(ctx context.Context) (*corev1.Pod, error) {
+	stored, err := callForObject(ctx, w.Ref, func(ctx context.Context, patch []byte) (*corev1.Pod, error) {
 		if w.Verb == SetRequest {
-			return a.cfg.API.PatchPod(ctx, w.Ref, m.patch)
+			return a.cfg.API.PatchPod(ctx, w.Ref, patch)
 		}
 		if updater, ok := a.cfg.API.(PodUpdater); ok {
-			return updater.UpdatePod(ctx, w.Ref, m.patch)
+			return updater.UpdatePod(ctx, w.Ref, patch)
 		}
 		return nil, errNoUpdater
-	})
+	}, m.patch)
 	switch err = PatchError(a.updated(daemonset.PodKind, stored, err), corev1.Resource("pods"), w.Ref); {
 	case err == nil:
 		w.Outcome = Done

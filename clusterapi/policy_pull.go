@@ -18,8 +18,7 @@ func (a *applier) sendPull(ctx context.Context, m methodWrite) (*corev1.Pod, err
 			pull.OwnerReferences[i].Controller = nil
 		}
 	}
-	create := func(ctx context.Context) (*corev1.Pod, error) { return a.cfg.API.CreatePod(ctx, pull) }
-	stored, err := callForObject(ctx, a.Driver, m.Ref, create)
+	stored, err := callForObject(ctx, m.Ref, a.cfg.API.CreatePod, pull)
 	mentions := func(word string) bool { return strings.Contains(err.Error(), word) }
 	if !isRefusal(err) || !slices.ContainsFunc([]string{"quota", "request", "limit"}, mentions) {
 		return stored, err
@@ -30,7 +29,7 @@ func (a *applier) sendPull(ctx context.Context, m methodWrite) (*corev1.Pod, err
 			pull.Spec.Containers[i].Resources = corev1.ResourceRequirements{Requests: withoutDevices(from.Resources.Requests), Limits: withoutDevices(from.Resources.Limits)}
 		}
 	}
-	stored, second := callForObject(ctx, a.Driver, m.Ref, create)
+	stored, second := callForObject(ctx, m.Ref, a.cfg.API.CreatePod, pull)
 	if isRefusal(second) && second.Error() != err.Error() {
 		return nil, fmt.Errorf("%w; with the resources of the template: %w", err, second)
 	}

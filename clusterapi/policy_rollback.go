@@ -23,9 +23,7 @@ func (a *applier) applyRollback(ctx context.Context) {
 		if err != nil {
 			return err
 		}
-		stored, err := callForObject(ctx, a.Driver, a.plan.DaemonSetRef, func(ctx context.Context) (*appsv1.DaemonSet, error) {
-			return a.cfg.API.PatchDaemonSet(ctx, a.plan.DaemonSetRef, patch)
-		})
+		stored, err := callPatch(ctx, a.plan.DaemonSetRef, a.cfg.API.PatchDaemonSet, patch)
 		switch err = a.updated(daemonset.DaemonSetKind, stored, err); {
 		case err == nil:
 			a.cfg.API.RecordEvent(ctx, a.plan.DaemonSetRef, rollback.Event)

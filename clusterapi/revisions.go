@@ -45,7 +45,7 @@ func (a *applier) applyRevision(ctx context.Context, change daemonset.RevisionCh
 	case daemonset.DeleteRevision:
 		w.Verb = DeleteRevision
 		a.write(ctx, w, func() error {
-			return a.call(ctx, func(ctx context.Context) error { return a.cfg.API.DeleteRevision(ctx, w.Ref) })
+			return call(ctx, func(ctx context.Context) error { return a.cfg.API.DeleteRevision(ctx, w.Ref) })
 		})
 	default:
 		return w
@@ -59,9 +59,7 @@ func (a *applier) createRevision(ctx context.Context, revision *appsv1.Controlle
 	a.mu.Lock()
 	a.state.objects.ExpectCreation(expected, a.cfg.Now())
 	a.mu.Unlock()
-	stored, err := callForObject(ctx, a.Driver, ref, func(ctx context.Context) (*appsv1.ControllerRevision, error) {
-		return a.cfg.API.CreateRevision(ctx, revision)
-	})
+	stored, err := callForObject(ctx, ref, a.cfg.API.CreateRevision, revision)
 	var uid types.UID
 	if err == nil {
 		uid = stored.UID
@@ -78,9 +76,7 @@ func (a *applier) createRevision(ctx context.Context, revision *appsv1.Controlle
 // checkExistingRevision reads the revision that has the name of a new one. If it contains the same template,
 // an earlier create took effect. Otherwise the DaemonSet needs another hash.
 func (a *applier) checkExistingRevision(ctx context.Context, ref daemonset.Ref) error {
-	existing, err := callForObject(ctx, a.Driver, ref, func(ctx context.Context) (*appsv1.ControllerRevision, error) {
-		return a.cfg.API.GetRevision(ctx, types.NamespacedName{Namespace: ref.Namespace, Name: ref.Name})
-	})
+	existing, err := callForObject(ctx, ref, a.cfg.API.GetRevision, types.NamespacedName{Namespace: ref.Namespace, Name: ref.Name})
 	if err != nil {
 		return err
 	}
@@ -100,9 +96,7 @@ func (a *applier) updateRevision(ctx context.Context, ref daemonset.Ref, revisio
 		revision = revision.DeepCopy()
 		revision.ResourceVersion = version
 	}
-	stored, err := callForObject(ctx, a.Driver, ref, func(ctx context.Context) (*appsv1.ControllerRevision, error) {
-		return a.cfg.API.UpdateRevision(ctx, revision)
-	})
+	stored, err := callForObject(ctx, ref, a.cfg.API.UpdateRevision, revision)
 	return a.updated(daemonset.RevisionKind, stored, err)
 }
 

@@ -61,8 +61,6 @@ func (a *applier) withStatus(ds *appsv1.DaemonSet, conditions []appsv1.DaemonSet
 }
 
 func (a *applier) updateStatus(ctx context.Context, ds *appsv1.DaemonSet) error {
-	stored, err := callForObject(ctx, a.Driver, a.plan.DaemonSetRef, func(ctx context.Context) (*appsv1.DaemonSet, error) {
-		return a.cfg.API.UpdateStatus(ctx, ds)
-	})
+	stored, err := callForObject(ctx, a.plan.DaemonSetRef, a.cfg.API.UpdateStatus, ds)
 	return a.updated(daemonset.DaemonSetKind, stored, err)
 }
