@@ -3,6 +3,7 @@ package placement
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 
 	corev1 "k8s.io/api/core/v1"
@@ -164,28 +165,16 @@ func validateField(source *corev1.NodeSelectorRequirement) error {
 // order of the template. It returns nil if all of them are valid. If there are more than ten, the
 // last error contains the number of the others.
 func (m *Matcher) Err() error {
-	var invalid limitedFindings
-	for _, term := range m.affinity {
-		for i := range term {
-			if r := &term[i]; r.code == InvalidNodeAffinity {
-				invalid.add(func() Finding { return Finding{Field: r.field(), Detail: r.problem} })
-			}
-		}
-	}
+	invalid := slices.DeleteFunc(slices.Concat(m.affinity...), func(r requirement) bool { return r.code != InvalidNodeAffinity })
 	var errs []error
-	for _, f := range invalid.withNumber(termsField) {
+	for _, f := range mismatches(termsField, [][]requirement{invalid}, &corev1.Node{}) { // they match no node
 		errs = append(errs, errors.New("placement: "+f.Field+" "+f.Detail))
 	}
 	return errors.Join(errs...)
 }
 
 func (m *Matcher) matchesAffinity(node *corev1.Node) bool {
-	for _, term := range m.affinity {
-		if matchesAll(term, node) {
-			return true
-		}
-	}
-	return m.affinity == nil
+	return m.affinity == nil || slices.ContainsFunc(m.affinity, func(term []requirement) bool { return matchesAll(term, node) })
 }
 
 func matchesAll(requirements []requirement, node *corev1.Node) bool {
@@ -209,18 +198,27 @@ func (r *requirement) matches(node *corev1.Node) bool {
 	return node.Name == "" || (node.Name == r.source.Values[0]) == (r.source.Operator == corev1.NodeSelectorOpIn)
 }
 
-// mismatches returns a finding for each requirement that node does not match. The field is the path of
-// all these requirements.
+// mismatches returns a finding for each of the first ten requirements that node does not match. One more finding counts the
+// others, and has the field, which is the path of all requirements. A user can create a template with thousands of
+// requirements, and a plan has findings for every node.
 func mismatches(field string, terms [][]requirement, node *corev1.Node) []Finding {
-	var list limitedFindings
+	var findings []Finding
+	more := 0
 	for _, term := range terms {
 		for i := range term {
-			if r := &term[i]; !r.matches(node) {
-				list.add(func() Finding { return Finding{Code: r.code, Field: r.field(), Detail: r.detail(node)} })
+			switch r := &term[i]; {
+			case r.matches(node):
+			case len(findings) < text.MaxFindings:
+				findings = append(findings, Finding{Code: r.code, Field: r.field(), Detail: r.detail(node)})
+			default:
+				more++
 			}
 		}
 	}
-	return list.withNumber(field)
+	if more > 0 {
+		return append(findings, Finding{Code: findings[0].Code, Field: field, Detail: text.More(more)})
+	}
+	return findings
 }
 
 func labelText(node *corev1.Node, key string) string {
