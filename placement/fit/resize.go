@@ -12,7 +12,7 @@ import (
 
 // resizeContainers updates the requests of the containers, which come from the spec.
 func resizeContainers(pod *corev1.Pod, requests corev1.ResourceList) {
-	status, infeasible := &pod.Status, isResizeInfeasible(&pod.Status)
+	status, infeasible := &pod.Status, isResizeInfeasible(pod)
 	if infeasible {
 		clear(requests)
 	}
@@ -46,7 +46,7 @@ func resizePod(pod *corev1.Pod, requests corev1.ResourceList) {
 	if len(requests) == 0 || pod.Status.Resources == nil && pod.Status.AllocatedResources == nil {
 		return
 	}
-	if isResizeInfeasible(&pod.Status) {
+	if isResizeInfeasible(pod) {
 		clear(requests)
 	}
 	raise(requests, reportedTotals(pod))
@@ -71,13 +71,9 @@ func reportedTotals(pod *corev1.Pod) corev1.ResourceList {
 	return totals
 }
 
-func isResizeInfeasible(status *corev1.PodStatus) bool {
-	for i := range status.Conditions {
-		if status.Conditions[i].Type == corev1.PodResizePending {
-			return status.Conditions[i].Reason == corev1.PodReasonInfeasible
-		}
-	}
-	return false
+func isResizeInfeasible(pod *corev1.Pod) bool {
+	pending := kube.PodCondition(pod, corev1.PodResizePending)
+	return pending != nil && pending.Reason == corev1.PodReasonInfeasible
 }
 
 func containerStatus(status *corev1.PodStatus, container string) *corev1.ContainerStatus {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/daemonplan/daemonplan/placement"
 	"github.com/daemonplan/daemonplan/placement/internal/text"
@@ -74,35 +75,21 @@ func topologyLabels() [][]string {
 
 // zoneProblem compares the label keys[0] of a volume with the labels of a node. It returns "" if
 // the node can use the volume.
-func zoneProblem(volume, node map[string]string, keys []string) string {
-	value, found := volume[keys[0]]
+func zoneProblem(volume, node labels.Set, keys []string) string {
+	value := volume[keys[0]]
 	zones := strings.Split(value, "__")
 	for i := range zones {
 		zones[i] = strings.TrimSpace(zones[i])
 	}
-	if !found || slices.Contains(zones, "") {
-		return "" // Kubernetes ignores a label with an empty zone
+	if slices.Contains(zones, "") {
+		return "" // the volume has no such label, or one with an empty zone, which Kubernetes ignores
 	}
 	problem := "is in " + keys[0] + " " + strconv.Quote(value) + ", the node has "
-	zone, found := firstLabel(node, keys)
-	if !found {
-		if _, found := firstLabel(node, slices.Concat(topologyLabels()...)); !found {
-			return "" // a cluster with one zone needs no labels
-		}
+	switch i := slices.IndexFunc(keys, node.Has); {
+	case i >= 0 && !slices.Contains(zones, node[keys[i]]):
+		return problem + strconv.Quote(node[keys[i]])
+	case i < 0 && slices.ContainsFunc(slices.Concat(topologyLabels()...), node.Has): // a cluster with one zone needs no labels
 		return problem + "no such label"
 	}
-	if slices.Contains(zones, zone) {
-		return ""
-	}
-	return problem + strconv.Quote(zone)
-}
-
-// firstLabel returns the value of the first key that has a label.
-func firstLabel(labels map[string]string, keys []string) (string, bool) {
-	for _, key := range keys {
-		if value, found := labels[key]; found {
-			return value, true
-		}
-	}
-	return "", false
+	return ""
 }
