@@ -2,6 +2,7 @@
 package yamltext
 
 import (
+	"cmp"
 	"fmt"
 
 	"go.yaml.in/yaml/v3"
@@ -38,10 +39,7 @@ func (w *walk) visit(value, alias *yaml.Node, depth int) error {
 		return fmt.Errorf("line %d: values are nested more than %d deep", value.Line, w.Depth)
 	}
 	if value.Alias != nil {
-		if alias == nil {
-			alias = value
-		}
-		return w.visit(value.Alias, alias, depth)
+		return w.visit(value.Alias, cmp.Or(alias, value), depth)
 	}
 	for _, part := range value.Content {
 		if err := w.visit(part, alias, depth+1); err != nil {
@@ -52,12 +50,7 @@ func (w *walk) visit(value, alias *yaml.Node, depth int) error {
 }
 
 // Resolve returns the value that an alias stands for. Other values stay as they are.
-func Resolve(value *yaml.Node) *yaml.Node {
-	if value.Alias != nil {
-		return value.Alias
-	}
-	return value
-}
+func Resolve(value *yaml.Node) *yaml.Node { return cmp.Or(value.Alias, value) }
 
 // Bool returns the value of a boolean. As in kubectl, this includes the words of YAML 1.1, such as yes and off.
 func Bool(value *yaml.Node) (is, ok bool) {

@@ -65,10 +65,7 @@ func (s *Spec) read(data []byte, ds *appsv1.DaemonSet) (rollout.Policy, error) {
 		}
 	}
 	p, err := s.Policy(ds)
-	if err != nil {
-		return p, d.locate(err)
-	}
-	return p, nil
+	return p, d.locate(err)
 }
 
 // withHint extends an error if the text has lines of another language, or a line that resembles the word "production".
@@ -88,6 +85,7 @@ func withHint(err error, text string) error {
 }
 
 // locate adds the line to an error of Spec.Policy that names a field. A missing field has the line of its parent.
+// Other errors and nil stay as they are.
 func (d *decoder) locate(err error) error {
 	var path string
 	if invalid := (*rollout.FieldError)(nil); errors.As(err, &invalid) {
