@@ -12,6 +12,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset/explain"
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
+	"github.com/daemonplan/daemonplan/placement"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -112,11 +113,9 @@ func (s *side) removesPods(report *daemonset.NodeReport) bool {
 
 // findings explains why the node is not eligible.
 func (s *side) findings(report *daemonset.NodeReport) []string {
-	var texts []string
-	for _, f := range report.Placement.Findings {
-		texts = append(texts, explain.OfFinding(f, &inspect.Template(s.ds, &s.plan).Spec, s.Nodes[report.Name]).Text())
-	}
-	return texts
+	return inspect.Texts(report.Placement.Findings, func(f placement.Finding) string {
+		return explain.OfFinding(f, &inspect.Template(s.ds, &s.plan).Spec, s.Nodes[report.Name]).Text()
+	})
 }
 
 type comparison struct {
@@ -126,10 +125,7 @@ type comparison struct {
 
 // nodeNames returns the sorted names of all nodes in two plans.
 func nodeNames(before, after daemonset.Plan) []string {
-	var names []string
-	for _, report := range slices.Concat(before.Nodes, after.Nodes) {
-		names = append(names, report.Name)
-	}
+	names := inspect.Texts(slices.Concat(before.Nodes, after.Nodes), func(n daemonset.NodeReport) string { return n.Name })
 	slices.Sort(names)
 	return slices.Compact(names)
 }

@@ -144,10 +144,7 @@ func addShortages(lines *plain.Lines, shortages []Shortage, limit int) {
 			lines.Add(1, "and "+plain.Count(left, "other node"))
 			return
 		}
-		var names []string
-		for _, s := range group {
-			names = append(names, s.Node)
-		}
+		names := inspect.Texts(group, func(s Shortage) string { return s.Node })
 		lines.Add(1, plain.Nodes(names, limit)+": "+group[0].text())
 		left -= len(group)
 	}

@@ -127,10 +127,7 @@ func (n *Node) groupKey() string {
 
 // groupText describes a group. It lists the names of pods only for a single node.
 func groupText(group []Node, limit int) string {
-	var names []string
-	for i := range group {
-		names = append(names, group[i].Name)
-	}
+	names := inspect.Texts(group, func(n Node) string { return n.Name })
 	n := &group[0]
 	text := plain.Nodes(names, limit)
 	switch {

@@ -13,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 )
 
 // Snapshot returns the snapshot of a DaemonSet at [Cluster.Time]. If the input has no times, the caller must set Now. The
@@ -53,11 +54,7 @@ func withName(list []DaemonSet, name string) []DaemonSet {
 }
 
 func listKeys(list []DaemonSet) string {
-	var keys []string
-	for _, ds := range list {
-		keys = append(keys, ds.key())
-	}
-	return listSome(keys)
+	return listSome(inspect.Texts(list, func(ds DaemonSet) string { return ds.key() }))
 }
 
 // Time returns the newest observation in the input, which is close to the time of the dump. It is zero if there is none.

@@ -43,10 +43,8 @@ func (p *Problem) groupKey() string {
 }
 
 // nodesOf returns the nodes of the problems, each one once. A pod without a node stands for itself.
-func nodesOf(problems []Problem) (nodes []string) {
-	for i := range problems {
-		nodes = append(nodes, cmp.Or(problems[i].Node, problems[i].Pod))
-	}
+func nodesOf(problems []Problem) []string {
+	nodes := inspect.Texts(problems, func(p Problem) string { return cmp.Or(p.Node, p.Pod) })
 	slices.Sort(nodes)
 	return slices.Compact(nodes)
 }

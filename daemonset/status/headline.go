@@ -90,16 +90,15 @@ func (e *evaluation) mainCauses() (text, apart string) {
 		}
 		return e.rolloutCause(), ""
 	}
-	most, nodes := largestFirst(inspect.GroupBy(faults, (*Problem).Label))[0], map[string]bool{}
+	most := largestFirst(inspect.GroupBy(faults, (*Problem).Label))[0]
 	for i := range most {
-		nodes[most[i].Node] = true
 		if d := e.differences[most[i].Node]; apart == "" && d != nil && 2*len(d.faults) > len(most) {
 			apart = "; " + d.text
 		}
 	}
-	where := plain.Count(len(nodes), "node")
-	if len(nodes) == 1 {
-		where = "node " + most[0].Node
+	where := "node " + most[0].Node
+	if nodes := nodesOf(most); len(nodes) > 1 {
+		where = plain.Count(len(nodes), "node")
 	}
 	return e.afterPhase(most[0].Cause, most[0].Label()+" on "+where), apart
 }

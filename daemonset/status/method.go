@@ -166,10 +166,7 @@ func (e *evaluation) pullProblem(pull *corev1.Pod) Problem {
 		e.cite(&p, pull, time.Time{}, "Failed pull image", "InspectFailed")
 		e.cite(&p, pull, time.Time{}, "FailedToRetrieveImagePullSecret")
 	case rollout.PullMissing, rollout.PullRunning, rollout.PullDone:
-		var images []string
-		for i := range pull.Spec.Containers {
-			images = append(images, pull.Spec.Containers[i].Image)
-		}
+		images := inspect.Texts(pull.Spec.Containers, func(c corev1.Container) string { return c.Image })
 		p.Text = "the pull pod does not have all new images yet: " + plain.Clip(strings.Join(images, ", "))
 		e.cite(&p, pull, time.Time{}, "Pulling", "FailedCreatePodSandBox", "NetworkNotReady")
 	}

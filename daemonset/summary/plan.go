@@ -99,10 +99,7 @@ func otherChanges(plan daemonset.Plan) groups {
 		gs.add(cell{"relabel", cyan}, "hash "+r.Hash, "pod", r.Pod.Name)
 	}
 	for _, c := range plan.Revisions {
-		var reasons []string
-		for _, reason := range c.Reasons {
-			reasons = append(reasons, string(reason))
-		}
+		reasons := inspect.Texts(c.Reasons, func(r daemonset.Reason) string { return string(r) })
 		gs.add(cell{string(c.Op), cyan}, strings.Join(reasons, ", "), "revision", c.Revision.Name)
 	}
 	if r := plan.Rollback; r != nil {

@@ -93,6 +93,15 @@ func GroupBy[T any](items []T, key func(*T) string) [][]T {
 	return groups
 }
 
+// Texts returns one text for each item, such as its name.
+func Texts[T any](items []T, text func(T) string) []string {
+	var texts []string
+	for _, item := range items {
+		texts = append(texts, text(item))
+	}
+	return texts
+}
+
 // RunningInit returns the init container for which a pending pod waits, and a text about it. The results are empty if
 // there is none. A sidecar that has started does not count.
 func RunningInit(pod *corev1.Pod) (name, text string) {
