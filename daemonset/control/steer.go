@@ -77,7 +77,7 @@ func (c *Change) warnAboutDeployTool() {
 }
 
 func (c *Change) warnAboutPolicy(spec policy.Spec, plan *daemonset.Plan) {
-	if len(c.spec) > 0 && outdatedNodes(plan) > 0 {
+	if len(c.spec) > 0 && slices.ContainsFunc(plan.Nodes, inspect.HasOutdated) {
 		c.warn("An update is running. kube-controller-manager can finish one more batch, and the policy applies to the rest.")
 	}
 	if specOf(c.basis).Paused && !spec.Paused {
@@ -138,7 +138,7 @@ func HandBack(s daemonset.Snapshot) (Change, error) {
 	}
 	if err != nil {
 		c.warn("This can release an update, without stages, approval or pause.")
-	} else if n := outdatedNodes(&plan); n > 0 {
+	} else if n := inspect.CountFunc(plan.Nodes, inspect.HasOutdated); n > 0 {
 		c.warn(fmt.Sprintf("This releases the update to revision %s on %s, without stages, approval or pause.", plan.Revision.Hash, plain.Count(n, "node")))
 	}
 	c.warnAboutMethod(&plan)
@@ -150,8 +150,8 @@ func HandBack(s daemonset.Snapshot) (Change, error) {
 // warnAboutOperator covers a program that has more rules than the annotation, such as a gate in Go.
 func (c *Change) warnAboutOperator(s daemonset.Snapshot) {
 	label := steer.GateLabel(c.basis)
-	if held := slices.DeleteFunc(slices.Clone(s.Objects.Nodes), func(n *corev1.Node) bool { return n == nil || n.Labels[label] == "" }); len(held) > 0 {
-		c.warn("A gate in Go holds " + plain.Count(len(held), "node") + ". The update no longer waits for it, and prepares no further node.")
+	if held := inspect.CountFunc(s.Objects.Nodes, func(n *corev1.Node) bool { return n != nil && n.Labels[label] != "" }); held > 0 {
+		c.warn("A gate in Go holds " + plain.Count(held, "node") + ". The update no longer waits for it, and prepares no further node.")
 	}
 	if c.basis.Annotations[steer.ProgramAnnotation] != "" && steer.IsSteered(c.basis) {
 		c.warn("If " + condition.Reporter(c.basis) + " is an operator, this bypasses its gate, and it can undo the change. End the steering there instead.")
@@ -168,25 +168,12 @@ func (c *Change) warnAboutMethod(plan *daemonset.Plan) {
 }
 
 func (c *Change) warnAboutPatches(s daemonset.Snapshot) {
-	unfinished := 0
-	for _, pod := range s.Objects.Pods {
-		if pod != nil && metav1.IsControlledBy(pod, c.basis) && inspect.IsRestarting(pod) {
-			unfinished++
-		}
-	}
+	unfinished := inspect.CountFunc(s.Objects.Pods, func(pod *corev1.Pod) bool {
+		return pod != nil && metav1.IsControlledBy(pod, c.basis) && inspect.IsRestarting(pod)
+	})
 	if unfinished > 0 {
 		c.warn("The patch of " + plain.Count(unfinished, "pod") + " is unfinished. kube-controller-manager can take such pods for ready, and exceed maxUnavailable.")
 	}
-}
-
-func outdatedNodes(plan *daemonset.Plan) int {
-	count := 0
-	for i := range plan.Nodes {
-		if slices.ContainsFunc(plan.Nodes[i].Pods, inspect.IsOutdated) {
-			count++
-		}
-	}
-	return count
 }
 
 // specOf returns the policy of the DaemonSet; zero if it is invalid, which plans report.

@@ -71,11 +71,7 @@ func (s *side) strategy() Strategy {
 	if s.onDelete() {
 		strategy.Operator = inspect.Operator(s.ds)
 	}
-	for i := range s.plan.Nodes {
-		if s.plan.Nodes[i].Placement.Decision.ShouldRun() {
-			strategy.Desired++
-		}
-	}
+	strategy.Desired = inspect.CountFunc(s.plan.Nodes, func(n daemonset.NodeReport) bool { return n.Placement.Decision.ShouldRun() })
 	limits := s.ds.Spec.UpdateStrategy
 	if s.steered {
 		limits = rollout.WithoutSurge(limits)

@@ -118,11 +118,7 @@ func newEvaluation(s daemonset.Snapshot, p daemonset.Plan, o Options) *evaluatio
 		e.ds = &appsv1.DaemonSet{}
 	}
 	e.readStatus()
-	for _, d := range p.Deletes {
-		if d.Reason == daemonset.NodeUnsuitable {
-			e.report.Counts.Excluded++
-		}
-	}
+	e.report.Counts.Excluded = inspect.CountFunc(p.Deletes, func(d daemonset.PodDelete) bool { return d.Reason == daemonset.NodeUnsuitable })
 	e.rollingOut = e.isRollingOut() || p.Rollout.IsRejected()
 	e.report.CompletedRollout = cmp.Or(o.CompletedRollout, noRollout)
 	if !e.rollingOut || e.report.isRolledOut() {
@@ -165,7 +161,7 @@ func (e *evaluation) readStatus() {
 
 func (e *evaluation) addNode(report *daemonset.NodeReport) {
 	c := &e.report.Counts
-	eligible, outdated := report.Placement.Decision.ShouldRun(), slices.ContainsFunc(report.Pods, inspect.IsOutdated)
+	eligible, outdated := report.Placement.Decision.ShouldRun(), inspect.HasOutdated(*report)
 	if eligible && rollout.Outage(e.Nodes[report.Name]) != nil {
 		c.NodesDown++
 	}

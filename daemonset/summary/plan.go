@@ -124,7 +124,7 @@ func unchangedNodes(plan daemonset.Plan) groups {
 			waiting.add(wait, string(n.Reason), "node", n.Name)
 		case n.Analysis != "":
 			waiting.add(wait, string(n.Analysis), "node", n.Name)
-		case slices.ContainsFunc(n.Pods, inspect.IsOutdated):
+		case inspect.HasOutdated(n):
 			kept.add(keep, "outdated", "node", n.Name)
 		case len(n.Pods) > 0:
 			kept.add(keep, currentPods(plan.Rollout), "node", n.Name)

@@ -58,6 +58,9 @@ func IsOutdated(pod daemonset.PodReport) bool {
 	return !pod.Updated && pod.State != daemonset.Terminating
 }
 
+// HasOutdated reports whether [IsOutdated] is true for a pod of the node.
+func HasOutdated(node daemonset.NodeReport) bool { return slices.ContainsFunc(node.Pods, IsOutdated) }
+
 // Condition returns a condition of a pod. If the pod does not have it, the result is empty.
 func Condition(pod *corev1.Pod, kind corev1.PodConditionType) corev1.PodCondition {
 	return *cmp.Or(kube.PodCondition(pod, kind), &corev1.PodCondition{})
@@ -100,6 +103,17 @@ func Texts[T any](items []T, text func(T) string) []string {
 		texts = append(texts, text(item))
 	}
 	return texts
+}
+
+// CountFunc returns the number of items that match.
+func CountFunc[T any](items []T, matches func(T) bool) int {
+	count := 0
+	for _, item := range items {
+		if matches(item) {
+			count++
+		}
+	}
+	return count
 }
 
 // RunningInit returns the init container for which a pending pod waits, and a text about it. The results are empty if
