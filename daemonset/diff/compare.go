@@ -64,10 +64,8 @@ func (s *side) strategy() Strategy {
 	if s.ds == nil {
 		return Strategy{}
 	}
-	strategy := Strategy{Type: string(s.ds.Spec.UpdateStrategy.Type), MinReadySeconds: s.ds.Spec.MinReadySeconds, Steered: s.steered}
-	if strategy.Type == "" {
-		strategy.Type = string(appsv1.RollingUpdateDaemonSetStrategyType)
-	}
+	kind := cmp.Or(s.ds.Spec.UpdateStrategy.Type, appsv1.RollingUpdateDaemonSetStrategyType)
+	strategy := Strategy{Type: string(kind), MinReadySeconds: s.ds.Spec.MinReadySeconds, Steered: s.steered}
 	if s.onDelete() {
 		strategy.Operator = inspect.Operator(s.ds)
 	}
@@ -76,10 +74,8 @@ func (s *side) strategy() Strategy {
 	if s.steered {
 		limits = rollout.WithoutSurge(limits)
 	}
-	budget, err := rollout.BudgetFor(limits, strategy.Desired)
-	if err == nil { // the plan reports the same error
-		strategy.MaxUnavailable, strategy.MaxSurge = budget.MaxUnavailable, budget.MaxSurge
-	}
+	budget, _ := rollout.BudgetFor(limits, strategy.Desired) // the plan reports the same error
+	strategy.MaxUnavailable, strategy.MaxSurge = budget.MaxUnavailable, budget.MaxSurge
 	return strategy
 }
 

@@ -3,13 +3,13 @@ package diff
 import (
 	"encoding/json"
 	"fmt"
-	"maps"
 	"reflect"
 	"slices"
 	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/daemonplan/daemonplan/daemonset/internal/defaults"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
@@ -66,10 +66,8 @@ func compareValues(path string, before, after any, list *[]Field) {
 		}
 		return
 	}
-	keys := append(slices.Sorted(maps.Keys(a)), slices.Sorted(maps.Keys(b))...)
-	slices.Sort(keys)
 	found := len(*list)
-	for _, key := range slices.Compact(keys) {
+	for _, key := range sets.List(sets.KeySet(a).Union(sets.KeySet(b))) {
 		compareValues(path+fmt.Sprintf(aFormat, key), a[key], b[key], list)
 	}
 	if from, to := order(before), order(after); len(*list) == found && !slices.Equal(from, to) {
@@ -162,9 +160,6 @@ func jsonText(value any) string {
 	if value == nil {
 		return ""
 	}
-	text, err := json.Marshal(value)
-	if err != nil {
-		return ""
-	}
+	text, _ := json.Marshal(value) // empty after an error
 	return string(text)
 }

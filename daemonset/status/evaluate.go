@@ -153,10 +153,8 @@ func (e *evaluation) readStatus() {
 	if steer.FollowerOf(e.ds) == steer.BySteering {
 		strategy = rollout.WithoutSurge(strategy)
 	}
-	budget, err := rollout.BudgetFor(strategy, e.report.Counts.Desired)
-	if err == nil { // Compute returns the same error
-		e.report.maxUnavailable = budget.MaxUnavailable
-	}
+	budget, _ := rollout.BudgetFor(strategy, e.report.Counts.Desired) // Compute returns the same error
+	e.report.maxUnavailable = budget.MaxUnavailable
 }
 
 func (e *evaluation) addNode(report *daemonset.NodeReport) {
