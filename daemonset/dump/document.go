@@ -10,18 +10,18 @@ import (
 func documents(name string, implied header, file []byte) iter.Seq[part] {
 	return func(yield func(part) bool) {
 		place, counted := position{File: name, Line: 1}, 0
-		for offset, text := range segments(file) {
+		for text, rest := cutSegment(file); len(text)+len(rest) > 0; text, rest = cutSegment(rest) {
 			if contentStart(text) == len(text) && startsDocument(text) {
 				place.Document++
 			}
 			for contentStart(text) < len(text) {
-				size := documentSize(text)
+				offset, size := offsetIn(file, text), documentSize(text)
 				place.Document++
 				place.Line += countLines(file[counted:offset])
 				if !yield(part{text: text[:size], place: place, implied: implied}) {
 					return
 				}
-				counted, offset, text = offset, offset+size, text[size:]
+				counted, text = offset, text[size:]
 			}
 		}
 	}
@@ -78,31 +78,17 @@ func looksLikeJSON(text []byte) bool {
 
 func countLines(text []byte) int { return bytes.Count(text, []byte("\n")) }
 
-// segments splits a file at the YAML markers "---" and "...". A segment contains the "---" before it, but no "...".
-func segments(file []byte) iter.Seq2[int, []byte] {
-	return func(yield func(int, []byte) bool) {
-		start := 0
-		for at := 0; at < len(file); {
-			end := lineEnd(file, at)
-			line := file[at:end]
-			switch {
-			case startsDocument(line) && at > start:
-				if !yield(start, file[start:at]) {
-					return
-				}
-				start = at
-			case isMarker(line, "..."):
-				if !yield(start, file[start:at]) {
-					return
-				}
-				start = end
-			}
-			at = end
-		}
-		if start < len(file) {
-			yield(start, file[start:])
+// cutSegment cuts a text at the next YAML marker "---" or "...". A segment contains the "---" before it, but no "...".
+func cutSegment(text []byte) (segment, rest []byte) {
+	for at := 0; at < len(text); at = lineEnd(text, at) {
+		switch {
+		case startsDocument(text[at:]) && at > 0:
+			return text[:at], text[at:]
+		case isMarker(text[at:], "..."):
+			return text[:at], text[lineEnd(text, at):]
 		}
 	}
+	return text, nil
 }
 
 // lineEnd returns the offset after the line feed of the line that contains an offset.
