@@ -17,21 +17,9 @@ var (
 	errOtherSpec = errors.New("the spec changed between them; use the files of one time")
 )
 
-// newer returns the copy to keep of an object that the input has in two different states. Bundles list some objects twice,
-// seconds apart. If a DaemonSet was edited or a Node was replaced in between, the pods of both times would give a wrong plan.
-func newer(first, second object) (object, error) {
-	order, err := compareCopies(first, second)
-	_, isEvent := first.(*corev1.Event) // no plan depends on it
-	switch {
-	case order < 0:
-		return second, nil
-	case order > 0 || isEvent:
-		return first, nil
-	}
-	return nil, cmp.Or(err, errNoOrder)
-}
-
 // compareCopies returns a positive number if a is the better copy, a negative one if b is, and 0 if that is unknown.
+// Bundles list some objects twice, seconds apart. If a DaemonSet was edited or a Node was replaced in between, the pods of
+// both times would give a wrong plan.
 func compareCopies(a, b object) (int, error) {
 	if a.GetUID() == "" || b.GetUID() == "" {
 		return 0, nil

@@ -1,6 +1,7 @@
 package dump
 
 import (
+	"cmp"
 	"fmt"
 	"reflect"
 	"slices"
@@ -66,16 +67,17 @@ func (c *Cluster) storeAgain(first, second *entry) {
 			return
 		}
 	}
-	keep, err := newer(first.object, second.object)
-	if err != nil {
-		c.invalid = append(c.invalid, second.id.errorAt(second.place, fmt.Errorf("differs from the one in %s: %w", first.place, err)))
-		return
-	}
-	if first.id.kind != eventKind && !first.hasCopies {
+	order, err := compareCopies(first.object, second.object)
+	switch {
+	case first.id.kind == eventKind: // no plan depends on it
+	case order == 0:
+		err = fmt.Errorf("differs from the one in %s: %w", first.place, cmp.Or(err, errNoOrder))
+		c.invalid = append(c.invalid, second.id.errorAt(second.place, err))
+	case !first.hasCopies:
 		first.hasCopies = true
 		c.changed++
 	}
-	if keep == second.object {
+	if order < 0 {
 		first.become(second)
 	}
 }
