@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"iter"
+	"sync"
 
 	"github.com/daemonplan/daemonplan/internal/yamltext"
 )
@@ -18,7 +19,7 @@ const maxTyped = 1 << 20
 // decoder decodes the parts of one file. It is safe for concurrent use.
 type decoder struct {
 	mayBeTyped bool
-	specs      specs
+	specs      sync.Map // the first *corev1.PodSpec with each hash; see share
 }
 
 // decodeText returns the objects of a YAML or JSON text. It may overwrite the text. The name is for messages, and

@@ -4,7 +4,6 @@ import (
 	"crypto/sha256"
 	"maps"
 	"slices"
-	"sync"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -27,7 +26,7 @@ func (d *decoder) trim(obj object) {
 			trimWorkloadPod(obj)
 		}
 		trimSpec(&obj.Spec)
-		d.specs.share(&obj.Spec)
+		d.share(&obj.Spec)
 		for _, statuses := range [][]corev1.ContainerStatus{obj.Status.InitContainerStatuses, obj.Status.ContainerStatuses} {
 			for i := range statuses {
 				statuses[i].VolumeMounts, statuses[i].User = nil, nil
@@ -82,32 +81,18 @@ func trimSpec(spec *corev1.PodSpec) {
 	spec.Volumes, spec.EphemeralContainers = disks, nil
 }
 
-// specs lets the pods of a workload share the memory of their specs.
-type specs struct {
-	mutex  sync.Mutex
-	byHash map[[sha256.Size]byte]*corev1.PodSpec
-}
-
-// share replaces the lists and maps of a spec with those of an equal spec.
-func (s *specs) share(spec *corev1.PodSpec) {
+// share replaces the lists and maps of a spec with those of an equal spec, so that the pods of a workload share their memory.
+func (d *decoder) share(spec *corev1.PodSpec) {
 	common := *spec
 	common.NodeName, common.Affinity = "", nil
 	encoded, err := common.Marshal()
 	if err != nil {
 		return
 	}
-	hash := sha256.Sum256(encoded)
-	s.mutex.Lock()
-	defer s.mutex.Unlock()
-	if s.byHash == nil {
-		s.byHash = map[[sha256.Size]byte]*corev1.PodSpec{}
+	stored, _ := d.specs.LoadOrStore(sha256.Sum256(encoded), spec)
+	if first, _ := stored.(*corev1.PodSpec); first != spec {
+		common = *first
+		common.NodeName, common.Affinity = spec.NodeName, spec.Affinity
+		*spec = common
 	}
-	first, ok := s.byHash[hash]
-	if !ok {
-		s.byHash[hash] = spec
-		return
-	}
-	common = *first
-	common.NodeName, common.Affinity = spec.NodeName, spec.Affinity
-	*spec = common
 }
