@@ -43,9 +43,10 @@ func (c *Cluster) entryOf(ds DaemonSet) *entry {
 	return c.known[identity{kind: daemonSetKind, namespace: ds.Namespace, name: ds.Name}]
 }
 
-func (c *Cluster) identities() []identity {
-	return slices.SortedFunc(maps.Keys(c.known), func(a, b identity) int {
-		return cmp.Or(cmp.Compare(a.kind, b.kind), cmp.Compare(a.namespace, b.namespace), cmp.Compare(a.name, b.name))
+// entries returns all objects by kind, namespace and name.
+func (c *Cluster) entries() []*entry {
+	return slices.SortedFunc(maps.Values(c.known), func(a, b *entry) int {
+		return cmp.Or(cmp.Compare(a.id.kind, b.id.kind), cmp.Compare(a.id.namespace, b.id.namespace), cmp.Compare(a.id.name, b.id.name))
 	})
 }
 
@@ -61,8 +62,7 @@ func listKeys(list []DaemonSet) string {
 // Times that can lie in the future, such as a deletionTimestamp, do not count.
 func (c *Cluster) Time() time.Time {
 	var last latestTime
-	for _, id := range c.identities() {
-		e := c.known[id]
+	for _, e := range c.entries() {
 		last.add(e.object.GetCreationTimestamp())
 		switch obj := e.object.(type) {
 		case *corev1.Node:
@@ -75,12 +75,11 @@ func (c *Cluster) Time() time.Time {
 			}
 		case *corev1.Pod:
 			last.addPod(&obj.Status)
-		}
-	}
-	for _, event := range c.Events() {
-		last.add(event.CreationTimestamp, event.FirstTimestamp, event.LastTimestamp, metav1.Time(event.EventTime))
-		if event.Series != nil {
-			last.add(metav1.Time(event.Series.LastObservedTime))
+		case *corev1.Event:
+			last.add(obj.FirstTimestamp, obj.LastTimestamp, metav1.Time(obj.EventTime))
+			if obj.Series != nil {
+				last.add(metav1.Time(obj.Series.LastObservedTime))
+			}
 		}
 	}
 	return last.UTC()

@@ -10,18 +10,18 @@ import (
 // Typos returns an error that names the unknown fields and enum values of objects without a resourceVersion. Other objects
 // come from an API server, which can be newer than this program.
 func (c *Cluster) Typos() error {
-	return c.typosWhere(func(_ identity, e *entry) bool { return e.object.GetResourceVersion() == "" && e.text != nil })
+	return c.typosWhere(func(e *entry) bool { return e.object.GetResourceVersion() == "" && e.text != nil })
 }
 
 // NodeTypos is Typos for a file of Nodes that someone wrote or edited, with or without a resourceVersion.
 func (c *Cluster) NodeTypos() error {
-	return c.typosWhere(func(id identity, _ *entry) bool { return id.kind == nodeKind })
+	return c.typosWhere(func(e *entry) bool { return e.id.kind == nodeKind })
 }
 
-func (c *Cluster) typosWhere(isTyped func(identity, *entry) bool) error {
+func (c *Cluster) typosWhere(isTyped func(*entry) bool) error {
 	var list []*objectError
-	for _, id := range c.identities() {
-		if e := c.known[id]; isTyped(id, e) {
+	for _, e := range c.entries() {
+		if isTyped(e) {
 			list = append(list, e.typos(nil)...)
 		}
 	}
