@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 )
 
 // unknown is a field or an enum value that the Go types lack.
@@ -110,9 +112,10 @@ func (u unknown) describe(root reflect.Type) string {
 		return text + fmt.Sprintf("did you mean %q?", names[i]) + newer
 	}
 	places := slices.DeleteFunc(placesOf(u.name, root, ""), func(place string) bool { return !isMisplaced(u.path, place) })
-	place, anyContainer := nearest(u.path, places), strings.NewReplacer("initContainers", "containers", "ephemeralContainers", "containers").Replace
-	if place != "" && !slices.ContainsFunc(places, func(other string) bool { return anyContainer(other) != anyContainer(place) }) {
-		return text + "it belongs at " + place + newer
+	anyContainer := strings.NewReplacer("initContainers", "containers", "ephemeralContainers", "containers").Replace
+	if len(slices.Compact(inspect.Texts(places, anyContainer))) == 1 {
+		nearest := slices.MinFunc(places, func(a, b string) int { return editDistance(u.path, a) - editDistance(u.path, b) })
+		return text + "it belongs at " + nearest + newer
 	}
 	return text + "the fields here are " + listSome(names) + newer
 }
@@ -150,13 +153,6 @@ func placesOf(name string, t reflect.Type, path string) []string {
 		places = append(places, placesOf(name, fields[field], childPath(path, field))...)
 	}
 	return places
-}
-
-func nearest(text string, candidates []string) string {
-	if len(candidates) == 0 {
-		return ""
-	}
-	return slices.MinFunc(candidates, func(a, b string) int { return editDistance(text, a) - editDistance(text, b) })
 }
 
 // editDistance counts the bytes to add, remove or replace. It ignores the case, and the end of very long text.

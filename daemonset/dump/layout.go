@@ -2,6 +2,7 @@ package dump
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"regexp"
 	"strings"
@@ -69,10 +70,7 @@ func resourceOf(pattern *regexp.Regexp, path string) string {
 
 // impliedBy returns the kind of the objects at a path. It is zero if the kind is unknown or not needed.
 func impliedBy(path string) header {
-	resource := resourceOf(resourcePath, path)
-	if resource == "" {
-		resource = resourceOf(resourceName, path)
-	}
+	resource := cmp.Or(resourceOf(resourcePath, path), resourceOf(resourceName, path))
 	return map[string]header{
 		"daemonsets":          {apiVersion: "apps/v1", kind: daemonSetKind},
 		"controllerrevisions": {apiVersion: "apps/v1", kind: revisionKind},
