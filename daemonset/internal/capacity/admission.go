@@ -12,7 +12,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/placement/fit"
@@ -31,10 +30,6 @@ type admission struct {
 	defaultClass   string
 	injected, init []corev1.Container // containers of own that its template lacks
 	raises         []Raise            // of own, beyond what admit predicts
-}
-
-func newAdmission(o daemonset.Objects) admission {
-	return admission{ds: o.DaemonSet, priorities: map[string]*corev1.Pod{}, runtimes: map[string]*corev1.Pod{}}
 }
 
 func (a *admission) learn(pod *corev1.Pod) {

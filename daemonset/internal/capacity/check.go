@@ -69,7 +69,6 @@ func (c *Cluster) ForTemplate(labels map[string]string, spec *corev1.PodSpec) *P
 
 // ForPod returns a Pod for a spec that has passed admission. With a node name, only the kubelet decides.
 func (c *Cluster) ForPod(labels map[string]string, spec *corev1.PodSpec) *Pod {
-	c.noteOtherPods()
 	hasPodAffinity := spec.Affinity != nil && (spec.Affinity.PodAffinity != nil || spec.Affinity.PodAntiAffinity != nil)
 	hasClaim := slices.ContainsFunc(spec.Volumes, func(v corev1.Volume) bool { return v.PersistentVolumeClaim != nil || v.Ephemeral != nil })
 	if hasPodAffinity || hasClaim || len(spec.TopologySpreadConstraints)+len(spec.ResourceClaims)+len(spec.SchedulingGates) > 0 {

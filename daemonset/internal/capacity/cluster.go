@@ -25,34 +25,36 @@ type Cluster struct {
 	others    map[string][]*corev1.Pod // by node; a pod can occur twice
 	admission admission
 
-	hasOtherNamespaces bool
-	hasPending         bool            // pods of other owners have no node yet
-	unknownNodes       map[string]bool // checked nodes without a needed allocatable resource
-	notes              map[string]bool
+	unknownNodes map[string]bool // checked nodes without a needed allocatable resource
+	notes        map[string]bool
 }
 
 // New reads a snapshot that has a DaemonSet. The function isOwn selects the pods of that DaemonSet.
 // They use room only if the caller passes them to Check.
 func New(s daemonset.Snapshot, isOwn func(*corev1.Pod) bool) *Cluster {
 	c := &Cluster{
-		now: s.Now, others: map[string][]*corev1.Pod{}, admission: newAdmission(s.Objects),
-		unknownNodes: map[string]bool{}, notes: map[string]bool{},
+		now: s.Now, others: map[string][]*corev1.Pod{}, unknownNodes: map[string]bool{}, notes: map[string]bool{},
+		admission: admission{ds: s.Objects.DaemonSet, priorities: map[string]*corev1.Pod{}, runtimes: map[string]*corev1.Pod{}},
 	}
+	hasOtherNamespaces := false
 	for _, pod := range slices.Concat(s.Objects.Pods, s.Objects.OtherPods) {
 		if pod == nil {
 			continue
 		}
 		c.admission.learn(pod)
-		c.hasOtherNamespaces = c.hasOtherNamespaces || pod.Namespace != s.Objects.DaemonSet.Namespace
+		hasOtherNamespaces = hasOtherNamespaces || pod.Namespace != s.Objects.DaemonSet.Namespace
 		switch node := cmp.Or(pod.Spec.NodeName, pod.Status.NominatedNodeName); {
 		case isOwn(pod):
 			c.admission.own = newer(c.admission.own, pod)
 		case kube.Finished(pod):
 		case node == "":
-			c.hasPending = true
+			c.notes["Pending pods of other owners are not counted. They can take the room of a deleted pod."] = true
 		default:
 			c.others[node] = append(c.others[node], pod)
 		}
+	}
+	if !hasOtherNamespaces {
+		c.notes["The input has no pods of other namespaces, so nodes can have less room. Add the pods of all namespaces."] = true
 	}
 	c.admission.compareOwn(s.Objects.Revisions)
 	return c
@@ -78,16 +80,6 @@ func (c *Cluster) Notes() []string {
 			". They are assumed to be enough.")
 	}
 	return notes
-}
-
-// noteOtherPods notes why nodes can have less room than the snapshot shows.
-func (c *Cluster) noteOtherPods() {
-	if !c.hasOtherNamespaces {
-		c.notes["The input has no pods of other namespaces, so nodes can have less room. Add the pods of all namespaces."] = true
-	}
-	if c.hasPending {
-		c.notes["Pending pods of other owners are not counted. They can take the room of a deleted pod."] = true
-	}
 }
 
 func compareNames(a, b *corev1.Pod) int {
