@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
@@ -99,13 +98,6 @@ func (x *DaemonSetIndex) search(key types.NamespacedName) (position int, found b
 	return slices.BinarySearchFunc(x.daemonSets, key, func(ds *indexedDaemonSet, key types.NamespacedName) int {
 		return kube.CompareKeys(ds.key, key)
 	})
-}
-
-// ownerOf returns the DaemonSet that controls the pod. If the index does not contain it, ownerOf
-// returns nil.
-func (x *DaemonSetIndex) ownerOf(pod *corev1.Pod) *indexedDaemonSet {
-	owner, _ := x.options.OwnerOf(pod)
-	return x.find(owner)
 }
 
 // find returns the DaemonSet with this name and UID, or nil.

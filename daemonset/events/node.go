@@ -87,7 +87,8 @@ func (ds *indexedDaemonSet) isAffected(prev, cur *corev1.Node, owners []*indexed
 func (x *DaemonSetIndex) ownersOf(pods []*corev1.Pod) []*indexedDaemonSet {
 	owners := make([]*indexedDaemonSet, 0, len(pods))
 	for _, pod := range pods {
-		if ds := x.ownerOf(pod); ds != nil && (pod.DeletionTimestamp == nil || !kube.Finished(pod)) {
+		owner, _ := x.options.OwnerOf(pod)
+		if ds := x.find(owner); ds != nil && (pod.DeletionTimestamp == nil || !kube.Finished(pod)) {
 			owners = append(owners, ds)
 		}
 	}
