@@ -3,6 +3,7 @@ package control
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"reflect"
 	"slices"
 
@@ -149,11 +150,10 @@ func (c *Change) warnAboutPhase(r *daemonset.Rollout) { //nolint:cyclop // one l
 // annotated returns the snapshot with a copy of the DaemonSet that has the changed annotations.
 func (c *Change) annotated(s daemonset.Snapshot) daemonset.Snapshot {
 	ds := c.basis.DeepCopy()
-	for _, key := range [...]string{policy.Annotation, policy.PausedAnnotation, policy.ApprovedAnnotation, rollout.OrderAnnotation} {
-		value, changed := c.annotations[key]
-		if text, ok := value.(string); ok {
+	for _, key := range slices.Sorted(maps.Keys(c.annotations)) {
+		if text, ok := c.annotations[key].(string); ok {
 			metav1.SetMetaDataAnnotation(&ds.ObjectMeta, key, text)
-		} else if changed {
+		} else {
 			delete(ds.Annotations, key)
 		}
 	}

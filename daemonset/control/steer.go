@@ -2,6 +2,7 @@ package control
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -43,10 +44,7 @@ func Steer(s daemonset.Snapshot, text []byte) (Change, error) {
 		after.Objects.DaemonSet.Spec.UpdateStrategy.Type = appsv1.OnDeleteDaemonSetStrategyType
 	}
 	plan, err := planOf(after)
-	if err == nil {
-		err = policyError(&plan)
-	}
-	if err != nil {
+	if err := cmp.Or(err, policyError(&plan)); err != nil {
 		return Change{}, err
 	}
 	c.warnAboutPolicy(specOf(after.Objects.DaemonSet), &plan)
