@@ -11,11 +11,7 @@ const RestartedAt = "kubectl.kubernetes.io/restartedAt"
 // WithoutRestart returns data that is equal for templates that differ at most in RestartedAt. It keeps the fields that the Go types
 // lack, and returns nil for invalid data. Records contain a digest of the result, so its form must not change.
 func WithoutRestart(raw []byte) []byte {
-	var document struct {
-		Spec struct {
-			Template map[string]any `json:"template"`
-		} `json:"spec"`
-	}
+	var document genericDocument
 	decoder := json.NewDecoder(bytes.NewReader(raw))
 	if decoder.UseNumber(); decoder.Decode(&document) != nil || document.Spec.Template == nil {
 		return nil

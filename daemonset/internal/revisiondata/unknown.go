@@ -57,11 +57,7 @@ func DecodeLeniently(patch []byte) (PartialTemplate, error) {
 	if err := plain.CheckQuantities(pruned, &patchDocument{}); err != nil {
 		return result, err
 	}
-	var document struct {
-		Spec struct {
-			Template map[string]any `json:"template"`
-		} `json:"spec"`
-	}
+	var document genericDocument
 	if err := kjson.Unmarshal(pruned, &document); err != nil {
 		return result, err
 	}
