@@ -56,15 +56,10 @@ func historyError(names []string, cause string) error {
 // missingKinds returns the kinds without any object, although a status counts some.
 func (c *Cluster) missingKinds(daemonSets []DaemonSet) []string {
 	var missing []string
-	var nodes, pods int32
-	for _, ds := range daemonSets {
-		status := &ds.Objects.DaemonSet.Status
-		nodes, pods = max(nodes, status.DesiredNumberScheduled), max(pods, status.CurrentNumberScheduled)
-	}
-	if len(c.nodes) == 0 && nodes > 0 {
+	if len(c.nodes) == 0 && slices.ContainsFunc(daemonSets, func(ds DaemonSet) bool { return ds.Objects.DaemonSet.Status.DesiredNumberScheduled > 0 }) {
 		missing = append(missing, "Nodes")
 	}
-	if len(c.pods) == 0 && pods > 0 {
+	if len(c.pods) == 0 && slices.ContainsFunc(daemonSets, func(ds DaemonSet) bool { return ds.Objects.DaemonSet.Status.CurrentNumberScheduled > 0 }) {
 		missing = append(missing, "Pods")
 	}
 	return missing
