@@ -3,6 +3,7 @@ package inspect
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -36,14 +37,8 @@ func NewIndex(s daemonset.Snapshot, p daemonset.Plan) Index {
 			index.Pods[daemonset.Ref{Namespace: pod.Namespace, Name: pod.Name, UID: pod.UID}] = sincePatch(pod)
 		}
 	}
-	for _, c := range p.Creates {
-		index.Changed[c.Node] = true
-	}
-	for _, d := range DaemonDeletes(p) {
-		index.Changed[d.Node] = true
-	}
-	for _, u := range p.Updates {
-		index.Changed[u.Node] = true
+	for _, node := range slices.Sorted(maps.Keys(changeReasons(p))) {
+		index.Changed[node] = true
 	}
 	return index
 }
