@@ -22,7 +22,8 @@ func Parse(text []byte, firstLine int, limits Limits) (*yaml.Node, error) {
 		return nil, describe(err, text, firstLine)
 	}
 	shift(value, firstLine-1)
-	return value, limits.Check(value)
+	w := walk{Limits: limits}
+	return value, w.visit(value, nil, 0)
 }
 
 var errSecondDocument = errors.New("a second document begins; write only one")

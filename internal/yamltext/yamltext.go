@@ -17,12 +17,7 @@ type Limits struct {
 // valueBytes is the cost of a value without its text, so that aliases of many empty values also reach the limit.
 const valueBytes = 16
 
-// Check returns an error with a line if a value exceeds the limits. Otherwise callers can safely follow all aliases.
-func (l Limits) Check(value *yaml.Node) error {
-	w := walk{Limits: l}
-	return w.visit(value, nil, 0)
-}
-
+// walk checks that a value is within the limits, so that callers can safely follow all aliases.
 type walk struct {
 	Limits
 	added int
