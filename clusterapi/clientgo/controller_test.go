@@ -65,8 +65,8 @@ func TestContract(t *testing.T) {
 		require.Eventually(t, func() bool { return caches.CheckSynced() == nil }, timeout, tick)
 
 		h := apiserver.Harness(server.Cluster, func() []fake.RecordedEvent {
-			require.Eventually(t, func() bool { return len(server.RecordedEvents()) > 0 }, timeout, tick)
-			return server.RecordedEvents()
+			require.Eventually(t, func() bool { return len(server.Recorded()) > 0 }, timeout, tick)
+			return server.Recorded()
 		})
 		caches.AllPods, h.OtherPodsNamespace = true, "other"
 		h.API = &clientgo.API{

@@ -191,7 +191,7 @@ func testManager(t *testing.T, s *apiserver.Server, owner controllerruntime.Owne
 		}, timeout, tick)
 	}
 	stop()
-	require.NotEmpty(t, s.RecordedEvents())
+	require.NotEmpty(t, s.Recorded())
 }
 
 func startManager(t *testing.T, s *apiserver.Server, owner controllerruntime.Owner) func() {

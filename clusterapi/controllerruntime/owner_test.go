@@ -78,7 +78,7 @@ func TestInvalidOwner(t *testing.T) {
 	}
 	requireEvent := func(note string) {
 		require.Eventually(t, func() bool {
-			return slices.ContainsFunc(s.RecordedEvents(), func(e fake.RecordedEvent) bool {
+			return slices.ContainsFunc(s.Recorded(), func(e fake.RecordedEvent) bool {
 				return e.Event.Type == corev1.EventTypeWarning && e.Event.Reason == "InvalidSpec" && strings.HasSuffix(e.Event.Note, note)
 			})
 		}, timeout, tick, note)

@@ -64,7 +64,7 @@ func unknownFieldAdded(s *scenario) {
 	before := fake.List[*corev1.Pod](s.Cluster, "a")
 	setField("noexec")
 	s.eventually(func() bool {
-		return slices.ContainsFunc(s.RecordedEvents(), func(e fake.RecordedEvent) bool {
+		return slices.ContainsFunc(s.Recorded(), func(e fake.RecordedEvent) bool {
 			return e.About.Namespace == "a" && e.Event.Type == corev1.EventTypeWarning && strings.Contains(e.Event.Note, unknownField)
 		})
 	})

@@ -34,15 +34,14 @@ type Server struct {
 	*fake.Cluster
 	URL string
 
-	client *fake.Client // applies patches and reads the changes
+	client *fake.Client // applies patches, records events and reads the changes
 
-	mu       sync.Mutex
-	changes  []fake.Event
-	visible  int           // number of changes that watches show; -1 means all
-	stalled  chan struct{} // closed when the server answers again; nil if it answers
-	refuse   func(r *http.Request) error
-	recorded []fake.RecordedEvent
-	pages    map[string]any // the rest of a list, by continue token
+	mu      sync.Mutex
+	changes []fake.Event
+	visible int           // number of changes that watches show; -1 means all
+	stalled chan struct{} // closed when the server answers again; nil if it answers
+	refuse  func(r *http.Request) error
+	pages   map[string]any // the rest of a list, by continue token
 }
 
 // New starts a server for an empty cluster. The server stops when the test ends.
@@ -232,20 +231,9 @@ func (s *Server) recordEvent(w http.ResponseWriter, r *http.Request) {
 	if about.Name == "" {
 		about = event.Regarding
 	}
-	s.mu.Lock()
-	s.recorded = append(s.recorded, fake.RecordedEvent{
-		About: daemonset.Ref{Namespace: about.Namespace, Name: about.Name, UID: about.UID},
-		Event: daemonset.Event{Type: event.Type, Reason: event.Reason, Note: event.Message + event.Note},
-	})
-	s.mu.Unlock()
+	ref := daemonset.Ref{Namespace: about.Namespace, Name: about.Name, UID: about.UID}
+	s.client.RecordEvent(r.Context(), ref, daemonset.Event{Type: event.Type, Reason: event.Reason, Note: event.Message + event.Note})
 	respond(w, event, err)
-}
-
-// RecordedEvents returns the events that clients published.
-func (s *Server) RecordedEvents() []fake.RecordedEvent {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return append([]fake.RecordedEvent(nil), s.recorded...)
 }
 
 func decode[T any](r *http.Request) (T, error) {
