@@ -38,8 +38,7 @@ type Server struct {
 
 	mu      sync.Mutex
 	changes []fake.Event
-	visible int           // number of changes that watches show; -1 means all
-	stalled chan struct{} // closed when the server answers again; nil if it answers
+	paused  bool // watches show no new changes
 	refuse  func(r *http.Request) error
 	pages   map[string]any // the rest of a list, by continue token
 }
@@ -48,7 +47,7 @@ type Server struct {
 func New(tb testing.TB) *Server {
 	tb.Helper()
 	cluster := fake.New(1)
-	s := &Server{Cluster: cluster, client: cluster.NewClient(), visible: -1, pages: map[string]any{}}
+	s := &Server{Cluster: cluster, client: cluster.NewClient(), pages: map[string]any{}}
 	mux := http.NewServeMux()
 	serve[*corev1.Node](s, mux, "/api/v1", "Node")
 	serve[*corev1.Pod](s, mux, "/api/v1", "Pod")
@@ -79,33 +78,28 @@ func (s *Server) Refuse(refuse func(r *http.Request) error) {
 	s.refuse = refuse
 }
 
-// Stall stops answering requests until resume is called.
+// Stall stops answering requests other than watches until resume is called. It replaces the function of Refuse.
 func (s *Server) Stall() (resume func()) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	stalled := make(chan struct{})
-	s.stalled = stalled
-	return func() {
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		s.stalled = nil
-		close(stalled)
-	}
-}
-
-// checkRequest waits while the server is stalled, and returns the error of a refused request. Watch requests do not
-// wait.
-func (s *Server) checkRequest(r *http.Request) error {
-	s.mu.Lock()
-	stalled, refuse := s.stalled, s.refuse
-	s.mu.Unlock()
-	if stalled != nil && r.URL.Query().Get("watch") == "" {
+	resumed := make(chan struct{})
+	s.Refuse(func(r *http.Request) error {
+		if r.URL.Query().Get("watch") != "" {
+			return nil
+		}
 		select {
-		case <-stalled:
+		case <-resumed:
+			return nil
 		case <-r.Context().Done():
 			return r.Context().Err()
 		}
-	}
+	})
+	return func() { close(resumed) }
+}
+
+// checkRequest returns the error of a refused request.
+func (s *Server) checkRequest(r *http.Request) error {
+	s.mu.Lock()
+	refuse := s.refuse
+	s.mu.Unlock()
 	if refuse != nil {
 		return refuse(r)
 	}

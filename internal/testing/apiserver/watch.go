@@ -24,14 +24,14 @@ func (s *Server) Pause() {
 	s.readChanges()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.visible = len(s.changes)
+	s.paused = true
 }
 
 // Resume ends Pause.
 func (s *Server) Resume() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.visible = -1
+	s.paused = false
 }
 
 // IsShown reports whether the store of an informer contains exactly the objects of this type in the cluster. The
@@ -53,9 +53,8 @@ func IsShown[T fake.Object](s *Server, store []any) bool {
 func (s *Server) readChanges() []fake.Event {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.changes = append(s.changes, s.client.Events()...)
-	if s.visible >= 0 {
-		return s.changes[:s.visible]
+	if !s.paused {
+		s.changes = append(s.changes, s.client.Events()...)
 	}
 	return s.changes
 }
@@ -80,7 +79,7 @@ func stream[T fake.Object](s *Server, w http.ResponseWriter, r *http.Request, ki
 	encoder, controller := json.NewEncoder(w), http.NewResponseController(w)
 	for sent := 0; r.Context().Err() == nil; time.Sleep(pollInterval) { //nolint:forbidigo // a real server
 		changes := s.readChanges()
-		for _, change := range changes[min(sent, len(changes)):] {
+		for _, change := range changes[sent:] {
 			event, object := watch.Modified, change.New
 			switch {
 			case change.New == nil:
@@ -93,7 +92,7 @@ func stream[T fake.Object](s *Server, w http.ResponseWriter, r *http.Request, ki
 				_ = encoder.Encode(map[string]any{"type": event, "object": withKind(shared.DeepCopyObject(), kind, nil)})
 			}
 		}
-		sent = max(sent, len(changes))
+		sent = len(changes)
 		if controller.Flush() != nil {
 			return
 		}
