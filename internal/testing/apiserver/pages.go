@@ -6,6 +6,7 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/daemonplan/daemonplan/clusterapi/fake"
 )
@@ -21,8 +22,8 @@ type page[T any] struct {
 }
 
 // nextPage answers a list request. All pages of a list show the cluster at the time of the first one.
-func nextPage[T fake.Object](s *Server, r *http.Request, kind string) (page[T], error) {
-	p := page[T]{TypeMeta: metav1.TypeMeta{Kind: kind + "List", APIVersion: groupVersion(kind).String()}}
+func nextPage[T fake.Object](s *Server, r *http.Request, kind schema.GroupVersionKind) (page[T], error) {
+	p := page[T]{TypeMeta: metav1.TypeMeta{Kind: kind.Kind + "List", APIVersion: kind.GroupVersion().String()}}
 	p.ResourceVersion = s.Version() // before the list, so that a watch misses no change
 	p.Items = fake.List[T](s.Cluster, r.PathValue("namespace"))
 	s.mu.Lock()

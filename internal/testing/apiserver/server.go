@@ -49,11 +49,11 @@ func New(tb testing.TB) *Server {
 	cluster := fake.New(1)
 	s := &Server{Cluster: cluster, client: cluster.NewClient(), pages: map[string]any{}}
 	mux := http.NewServeMux()
-	serve[*corev1.Node](s, mux, "/api/v1", "Node")
-	serve[*corev1.Pod](s, mux, "/api/v1", "Pod")
-	serve[*appsv1.DaemonSet](s, mux, "/apis/apps/v1", "DaemonSet")
-	serve[*appsv1.DaemonSet](s, mux, "/apis/"+CustomResource.GroupVersion().String(), CustomResource.Kind)
-	serve[*appsv1.ControllerRevision](s, mux, "/apis/apps/v1", "ControllerRevision")
+	serve[*corev1.Node](s, mux, "/api", corev1.SchemeGroupVersion.WithKind("Node"))
+	serve[*corev1.Pod](s, mux, "/api", corev1.SchemeGroupVersion.WithKind("Pod"))
+	serve[*appsv1.DaemonSet](s, mux, "/apis", appsv1.SchemeGroupVersion.WithKind("DaemonSet"))
+	serve[*appsv1.DaemonSet](s, mux, "/apis", CustomResource)
+	serve[*appsv1.ControllerRevision](s, mux, "/apis", appsv1.SchemeGroupVersion.WithKind("ControllerRevision"))
 	mux.HandleFunc("POST /api/v1/namespaces/{namespace}/events", s.recordEvent)
 	mux.HandleFunc("POST /apis/events.k8s.io/v1/namespaces/{namespace}/events", s.recordEvent)
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -106,11 +106,11 @@ func (s *Server) checkRequest(r *http.Request) error {
 	return nil
 }
 
-// serve adds the handlers for one kind. The group is the path of its API group and version.
-func serve[T fake.Object](s *Server, mux *http.ServeMux, group, kind string) {
-	resource := strings.ToLower(kind) + "s"
+// serve adds the handlers for one kind. The root is the path above its API group and version.
+func serve[T fake.Object](s *Server, mux *http.ServeMux, root string, kind schema.GroupVersionKind) {
+	group, resource := root+"/"+kind.GroupVersion().String(), strings.ToLower(kind.Kind)+"s"
 	path := group + "/namespaces/{namespace}/" + resource
-	if kind == "Node" {
+	if kind.Kind == "Node" {
 		path = group + "/" + resource
 	} else {
 		mux.HandleFunc("GET "+group+"/"+resource, func(w http.ResponseWriter, r *http.Request) { list[T](s, w, r, kind) })
@@ -144,7 +144,7 @@ func serve[T fake.Object](s *Server, mux *http.ServeMux, group, kind string) {
 	handle("PUT "+path+"/{name}", write(fake.Update[T]))
 	handle("PUT "+path+"/{name}/status", write(fake.UpdateStatus[T]))
 	handle("PATCH "+path+"/{name}", func(r *http.Request, key types.NamespacedName) (runtime.Object, error) {
-		return s.patch(r, key, kind)
+		return s.patch(r, key, kind.Kind)
 	})
 	handle("PATCH "+path+"/{name}/status", func(r *http.Request, key types.NamespacedName) (runtime.Object, error) {
 		return s.patchStatus(r, key)
@@ -239,25 +239,15 @@ func decode[T any](r *http.Request) (T, error) {
 }
 
 // withKind adds the kind, without which clients cannot decode an object.
-func withKind(object runtime.Object, kind string, err error) runtime.Object {
+func withKind(object runtime.Object, kind schema.GroupVersionKind, err error) runtime.Object {
 	if err != nil {
 		return nil
 	}
 	if _, ok := object.(*metav1.Status); ok {
-		kind = "Status"
+		kind = corev1.SchemeGroupVersion.WithKind("Status")
 	}
-	object.GetObjectKind().SetGroupVersionKind(groupVersion(kind).WithKind(kind))
+	object.GetObjectKind().SetGroupVersionKind(kind)
 	return object
-}
-
-func groupVersion(kind string) schema.GroupVersion {
-	switch kind {
-	case CustomResource.Kind:
-		return CustomResource.GroupVersion()
-	case "DaemonSet", "ControllerRevision":
-		return appsv1.SchemeGroupVersion
-	}
-	return corev1.SchemeGroupVersion
 }
 
 func respond(w http.ResponseWriter, object any, err error) {

@@ -60,10 +60,10 @@ func (s *Server) readChanges() []fake.Event {
 }
 
 // list answers a list or watch request.
-func list[T fake.Object](s *Server, w http.ResponseWriter, r *http.Request, kind string) {
+func list[T fake.Object](s *Server, w http.ResponseWriter, r *http.Request, kind schema.GroupVersionKind) {
 	switch {
 	case r.URL.Query().Get("sendInitialEvents") != "":
-		respond(w, nil, apierrors.NewInvalid(schema.GroupKind{Kind: kind}, "", nil)) // clients then send a list request
+		respond(w, nil, apierrors.NewInvalid(kind.GroupKind(), "", nil)) // clients then send a list request
 	case r.URL.Query().Get("watch") != "":
 		stream[T](s, w, r, kind)
 	default:
@@ -72,7 +72,7 @@ func list[T fake.Object](s *Server, w http.ResponseWriter, r *http.Request, kind
 	}
 }
 
-func stream[T fake.Object](s *Server, w http.ResponseWriter, r *http.Request, kind string) {
+func stream[T fake.Object](s *Server, w http.ResponseWriter, r *http.Request, kind schema.GroupVersionKind) {
 	after, _ := strconv.ParseUint(r.URL.Query().Get("resourceVersion"), 10, 64)
 	w.Header().Set("Content-Type", runtime.ContentTypeJSON)
 	w.WriteHeader(http.StatusOK)
