@@ -17,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/daemonplan/daemonplan/clusterapi/fake"
+	"github.com/daemonplan/daemonplan/daemonset/plantest"
 )
 
 // Scenarios tests a complete controller with unknown fields, failed reads, paged lists, throttling and rollouts. The function
@@ -158,17 +159,7 @@ func (s *scenario) addNode(name string) {
 }
 
 func (s *scenario) addDaemonSet(namespace string) {
-	labels := map[string]string{"app": "agent"}
-	_, err := fake.Create(s.Cluster, &appsv1.DaemonSet{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "agent"},
-		Spec: appsv1.DaemonSetSpec{
-			Selector: &metav1.LabelSelector{MatchLabels: labels},
-			Template: corev1.PodTemplateSpec{
-				ObjectMeta: metav1.ObjectMeta{Labels: labels},
-				Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "agent", Image: "agent:v1"}}},
-			},
-		},
-	})
+	_, err := fake.Create(s.Cluster, plantest.DaemonSet(namespace+"/agent", plantest.Image("agent:v1")))
 	require.NoError(s.t, err)
 }
 
