@@ -2,8 +2,6 @@ package daemonset_test
 
 import (
 	"encoding/json"
-	"iter"
-	"os"
 	"path/filepath"
 	"testing"
 
@@ -16,17 +14,10 @@ import (
 // with each of them.
 const corpusFile = "testdata/conformance/upstream-v1.37.2.jsonl.gz"
 
-// TestUpstreamConformance compares the plans with the changes that Kubernetes made. DAEMONPLAN_CORPUS
-// can name another file in the format of corpusFile, which need not be compressed.
+// TestUpstreamConformance compares the plans with the changes that Kubernetes made.
 func TestUpstreamConformance(t *testing.T) {
-	path := os.Getenv("DAEMONPLAN_CORPUS")
-	if path == "" {
-		path = corpusFile
-	} else if _, err := os.Stat(path); err != nil && !filepath.IsAbs(path) {
-		path = filepath.Join("..", path) // relative to the root of the repository
-	}
 	var total, equal, otherChoices int
-	for c := range readCorpus(t, path) {
+	for c := range conformance.Read(t, corpusFile) {
 		total++
 		diff, otherChoice := c.Compare()
 		if otherChoice != "" {
@@ -39,9 +30,9 @@ func TestUpstreamConformance(t *testing.T) {
 		}
 		t.Errorf("%s: the plan differs (-upstream +plan):\n%s", c.ID, diff)
 	}
-	require.NotZero(t, total, "%s contains no cases", path)
+	require.NotZero(t, total, "%s contains no cases", corpusFile)
 	t.Logf("%s: %d of %d plans are equal, %d of them with a choice that Kubernetes did not make",
-		filepath.Base(path), equal, total, otherChoices)
+		filepath.Base(corpusFile), equal, total, otherChoices)
 }
 
 // TestConformanceFindsDifferences checks the comparison itself. It changes one field of an expected
@@ -91,7 +82,7 @@ func TestConformanceFindsDifferences(t *testing.T) {
 		},
 	}
 	seen := counter{}
-	for c := range readCorpus(t, corpusFile) {
+	for c := range conformance.Read(t, corpusFile) {
 		if c.Want.Error != "" {
 			continue
 		}
@@ -114,16 +105,4 @@ func TestConformanceFindsDifferences(t *testing.T) {
 		}
 	}
 	require.Len(t, seen, len(changes), "the corpus must contain all fields")
-}
-
-func readCorpus(t *testing.T, path string) iter.Seq[conformance.Case] {
-	t.Helper()
-	return func(yield func(conformance.Case) bool) {
-		for c, err := range conformance.Read(path) {
-			require.NoError(t, err)
-			if !yield(c) {
-				return
-			}
-		}
-	}
 }

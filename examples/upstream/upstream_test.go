@@ -16,8 +16,7 @@ const corpusFile = "../../daemonset/testdata/conformance/upstream-v1.37.2.jsonl.
 // corpus and Record give the same answers.
 func TestRecordRepeatsCorpus(t *testing.T) {
 	total := 0
-	for c, err := range conformance.Read(corpusFile) {
-		require.NoError(t, err)
+	for c := range conformance.Read(t, corpusFile) {
 		s := daemonset.Snapshot{Objects: c.Snapshot, Now: c.Now}
 		fresh, err := upstream.Record(t.Context(), c.ID, s, c.Burst)
 		require.NoError(t, err)

@@ -3,15 +3,16 @@
 package conformance
 
 import (
-	"bufio"
 	"compress/gzip"
 	"encoding/json"
 	"errors"
 	"io"
 	"iter"
 	"os"
+	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 
@@ -62,33 +63,25 @@ type Revision struct {
 	Hash     string `json:"hash"`
 }
 
-// Read returns the cases of a file with one JSON object per case. The file can be compressed with gzip.
-func Read(path string) iter.Seq2[Case, error] {
-	return func(yield func(Case, error) bool) {
+// Read returns the cases of a gzip file with one JSON object per case. The test fails if it cannot read the whole file.
+func Read(t *testing.T, path string) iter.Seq[Case] {
+	t.Helper()
+	return func(yield func(Case) bool) {
 		file, err := os.Open(path)
-		if err != nil {
-			yield(Case{}, err)
-			return
-		}
+		require.NoError(t, err)
 		defer file.Close()
-		decoder, err := decoderFor(file)
-		for err == nil {
-			c := Case{}
-			if err = decoder.Decode(&c); err == nil && !yield(c, nil) {
+		unpacked, err := gzip.NewReader(file)
+		require.NoError(t, err)
+		for decoder := json.NewDecoder(unpacked); ; {
+			var c Case
+			err := decoder.Decode(&c)
+			if errors.Is(err, io.EOF) {
+				return
+			}
+			require.NoError(t, err, path)
+			if !yield(c) {
 				return
 			}
 		}
-		if !errors.Is(err, io.EOF) {
-			yield(Case{}, err)
-		}
 	}
-}
-
-func decoderFor(file io.Reader) (*json.Decoder, error) {
-	buffered := bufio.NewReader(file)
-	if magic, _ := buffered.Peek(2); string(magic) != "\x1f\x8b" {
-		return json.NewDecoder(buffered), nil
-	}
-	unpacked, err := gzip.NewReader(buffered)
-	return json.NewDecoder(unpacked), err
 }
