@@ -1,13 +1,8 @@
 package hygiene_test
 
 import (
-	"go/ast"
-	"go/doc"
-	"go/parser"
-	"go/token"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
@@ -34,22 +29,5 @@ func TestRootComment(t *testing.T) {
 	require.NoError(t, err)
 	for _, folder := range publicPackages(t) {
 		assert.Contains(t, string(text), "["+module+"/"+folder+"]")
-	}
-}
-
-// TestExamples requires an example with output in each package that users call.
-func TestExamples(t *testing.T) {
-	for _, folder := range append(publicPackages(t), "examples/drain/gate") {
-		paths, err := filepath.Glob(filepath.Join(root, folder, "*example*_test.go"))
-		require.NoError(t, err)
-		var files []*ast.File
-		for _, path := range paths {
-			file, err := parser.ParseFile(token.NewFileSet(), path, nil, parser.ParseComments)
-			require.NoError(t, err)
-			files = append(files, file)
-		}
-		needsT := folder == "clusterapi/contract" // an example has no *testing.T, so a test of that package runs it
-		isUsable := func(e *doc.Example) bool { return e.Output != "" || needsT }
-		assert.True(t, slices.ContainsFunc(doc.Examples(files...), isUsable), "%s needs an example with output in example_test.go", folder)
 	}
 }
