@@ -91,13 +91,13 @@ func acceptWrite(action clienttesting.Action) (bool, runtime.Object, error) { //
 	return true, &corev1.Pod{}, nil
 }
 
+// fill replaces the content of an informer.
 func fill[T any](informer cache.SharedIndexInformer, objects []T) error {
-	for _, object := range objects {
-		if err := informer.GetIndexer().Add(object); err != nil {
-			return err
-		}
+	items := make([]any, len(objects))
+	for i, object := range objects {
+		items[i] = object
 	}
-	return nil
+	return informer.GetStore().Replace(items, "")
 }
 
 // addBackoff repeats the failures that lead to the entries, because the stock backoff has no other way to add them.

@@ -2,6 +2,7 @@ package upstream
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -29,9 +30,8 @@ import (
 // Filters contains the filters of the stock scheduler that decide whether a pod fits on a node. They have the default
 // features.
 type Filters struct {
-	informers informers.SharedInformerFactory
-	plugins   map[string]fwk.FilterPlugin // by the reason that they give
-	used      *usedClaims
+	handle  *handle
+	plugins map[string]fwk.FilterPlugin // by the reason that they give
 }
 
 // Claims contains persistent volume claims with their volumes.
@@ -43,25 +43,18 @@ type Claims struct {
 // handle contains the parts of a scheduler that the filters use.
 type handle struct {
 	fwk.Handle
-	informers informers.SharedInformerFactory
-	used      *usedClaims
-}
-
-func (h handle) SharedInformerFactory() informers.SharedInformerFactory { return h.informers }
-
-func (h handle) SnapshotSharedLister() fwk.SharedLister { return lister{used: h.used} }
-
-type lister struct {
 	fwk.SharedLister
-	used *usedClaims
+	informers informers.SharedInformerFactory
+	claims    map[string]int // number of pods on the node that use each claim
 }
 
-func (l lister) StorageInfos() fwk.StorageInfoLister { return l.used }
+func (h *handle) SharedInformerFactory() informers.SharedInformerFactory { return h.informers }
 
-// usedClaims contains the claims of the pods on the node.
-type usedClaims struct{ counts map[string]int }
+func (h *handle) SnapshotSharedLister() fwk.SharedLister { return h }
 
-func (u *usedClaims) IsPVCUsedByPods(key string) bool { return u.counts[key] > 0 }
+func (h *handle) StorageInfos() fwk.StorageInfoLister { return h }
+
+func (h *handle) IsPVCUsedByPods(key string) bool { return h.claims[key] > 0 }
 
 // devices contains the part of dynamic resource allocation that the resource filter uses.
 type devices struct {
@@ -73,8 +66,8 @@ func (d devices) DeviceClassResolver() fwk.DeviceClassResolver { return d.classe
 
 // NewFilters returns filters that need no scheduler.
 func NewFilters(ctx context.Context) (*Filters, error) {
-	f := &Filters{informers: informers.NewSharedInformerFactory(fake.NewClientset(), 0), plugins: map[string]fwk.FilterPlugin{}, used: &usedClaims{}}
-	h := handle{informers: f.informers, used: f.used}
+	h := &handle{informers: informers.NewSharedInformerFactory(fake.NewClientset(), 0)}
+	f := &Filters{handle: h, plugins: map[string]fwk.FilterPlugin{}}
 	for name, newFilter := range map[string]func(context.Context, runtime.Object, fwk.Handle, feature.Features) (fwk.Plugin, error){
 		string(placement.NodeFeatureMissing): nodedeclaredfeatures.New,
 		"Taint":                              tainttoleration.New,
@@ -113,8 +106,10 @@ func (f *Filters) Evaluate(ctx context.Context, in Input) ([]string, error) {
 	stored := in.Node.DeepCopy()
 	defaults.SetObjectDefaults_Node(stored)
 	info.SetNode(stored)
-	f.used.counts = info.GetPVCRefCounts()
-	if err := f.fill(in.Claims); err != nil {
+	f.handle.claims = info.GetPVCRefCounts()
+	core := f.handle.informers.Core().V1()
+	err := errors.Join(fill(core.PersistentVolumes().Informer(), in.Claims.Volumes), fill(core.PersistentVolumeClaims().Informer(), in.Claims.Claims))
+	if err != nil {
 		return nil, err
 	}
 	dra := devices{classes: extendedresourcecache.NewExtendedResourceCache(klog.FromContext(ctx))}
@@ -134,20 +129,6 @@ func asStored(pod *corev1.Pod) *corev1.Pod {
 	stored.Spec.Resources = podResources
 	defaults.SetObjectDefaults_Pod(stored)
 	return stored
-}
-
-func (f *Filters) fill(claims Claims) error {
-	volumes, bound := make([]any, 0, len(claims.Volumes)), make([]any, 0, len(claims.Claims))
-	for _, v := range claims.Volumes {
-		volumes = append(volumes, v)
-	}
-	for _, c := range claims.Claims {
-		bound = append(bound, c)
-	}
-	if err := f.informers.Core().V1().PersistentVolumes().Informer().GetStore().Replace(volumes, ""); err != nil {
-		return err
-	}
-	return f.informers.Core().V1().PersistentVolumeClaims().Informer().GetStore().Replace(bound, "")
 }
 
 func (f *Filters) run(ctx context.Context, pod *corev1.Pod, info *framework.NodeInfo, dra devices) ([]string, error) {
