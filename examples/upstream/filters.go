@@ -71,8 +71,8 @@ func NewFilters(ctx context.Context) (*Filters, error) {
 	for name, newFilter := range map[string]func(context.Context, runtime.Object, fwk.Handle, feature.Features) (fwk.Plugin, error){
 		string(placement.NodeFeatureMissing): nodedeclaredfeatures.New,
 		"Taint":                              tainttoleration.New,
-		"VolumeConflict":                     volumerestrictions.New,
-		"VolumeZone":                         volumezone.New,
+		string(placement.VolumeConflict):     volumerestrictions.New,
+		string(placement.VolumeZoneMismatch): volumezone.New,
 	} {
 		filter, err := newFilter(ctx, nil, h, feature.Features{EnableNodeDeclaredFeatures: true})
 		if err != nil {
@@ -138,7 +138,7 @@ func (f *Filters) run(ctx context.Context, pod *corev1.Pod, info *framework.Node
 		found = append(found, resourceLine(string(r.ResourceName), r.Requested, r.Capacity-r.Used, r.Capacity))
 	}
 	if !nodeports.Fits(pod, info) {
-		found = append(found, "HostPort")
+		found = append(found, string(placement.HostPortTaken))
 	}
 	matches, err := nodeaffinity.GetRequiredNodeAffinity(pod).Match(info.Node())
 	if err == nil && !matches || err != nil {
@@ -180,8 +180,8 @@ func resourceLine(name string, requested, free, allocatable int64) string {
 	return fmt.Sprintf("%s %d %d %d", name, requested, free, allocatable)
 }
 
-// FilterName returns the reason that [Filters.Evaluate] returns for a finding. If there is no such filter, it returns the code
-// of the finding.
+// FilterName returns the reason that [Filters.Evaluate] returns for a finding. This is the code of the finding, unless
+// one filter covers several codes or resources.
 func FilterName(f placement.Finding) string {
 	switch f.Code {
 	case placement.InsufficientResources:
@@ -190,16 +190,10 @@ func FilterName(f placement.Finding) string {
 			return resourceLine(c.Subject, c.Requested.MilliValue(), c.Free.MilliValue(), c.Allocatable.MilliValue())
 		}
 		return resourceLine(c.Subject, c.Requested.Value(), c.Free.Value(), c.Allocatable.Value())
-	case placement.HostPortTaken:
-		return "HostPort"
 	case placement.NodeSelectorMismatch, placement.NodeAffinityMismatch, placement.InvalidNodeAffinity:
 		return "NodeAffinity"
 	case placement.UntoleratedNoExecuteTaint, placement.UntoleratedNoScheduleTaint:
 		return "Taint"
-	case placement.VolumeConflict:
-		return "VolumeConflict"
-	case placement.VolumeZoneMismatch:
-		return "VolumeZone"
 	}
 	return string(f.Code)
 }

@@ -90,7 +90,7 @@ func TestFitLikeStockScheduler(t *testing.T) {
 	for _, d := range knownDifferences {
 		assert.Positive(t, differs[d.name], "%s: there is no difference", d.name)
 	}
-	for _, what := range []string{"fits", "pods", "cpu", "memory", "ephemeral-storage", "hugepages-2Mi", "example.com/gpu", "HostPort", "NodeAffinity", "Taint", "VolumeConflict", "VolumeZone"} {
+	for _, what := range []string{"fits", "pods", "cpu", "memory", "ephemeral-storage", "hugepages-2Mi", "example.com/gpu", "HostPortTaken", "NodeAffinity", "Taint", "VolumeConflict", "VolumeZoneMismatch"} {
 		assert.Greater(t, count[what], pairs/200, "%q is too rare", what)
 	}
 	t.Logf("%d pairs; reasons: %v; known differences: %v", pairs, count, differs)
