@@ -6,6 +6,7 @@ import (
 	_ "unsafe" // for go:linkname
 
 	"github.com/spf13/pflag"
+	"go.etcd.io/etcd/server/v3/etcdmain"
 	"k8s.io/component-base/cli"
 	"k8s.io/component-base/logs"
 	_ "k8s.io/component-base/logs/json/register"          // as in the original programs
@@ -21,6 +22,11 @@ import (
 	"sigs.k8s.io/kwok/pkg/log"
 	"sigs.k8s.io/kwok/pkg/utils/signals"
 )
+
+func runEtcd() int {
+	etcdmain.Main(os.Args) // exits after an error
+	return 0
+}
 
 func runAPIServer() int { return cli.Run(apiserver.NewAPIServerCommand()) }
 

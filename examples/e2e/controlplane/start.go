@@ -82,10 +82,12 @@ func freePorts(count int) ([]int, error) {
 func (p *Plane) startEtcd(clientPort, peerPort int) error {
 	address := fmt.Sprintf("127.0.0.1:%d", clientPort)
 	p.etcd = "http://" + address
+	peer := fmt.Sprintf("http://127.0.0.1:%d", peerPort)
 	p.Etcd = p.Component(components.Etcd, components.Etcd,
-		"--data-dir="+p.file("etcd"),
-		"--listen-client-url="+p.etcd,
-		fmt.Sprintf("--listen-peer-url=http://127.0.0.1:%d", peerPort))
+		"--data-dir="+p.file("etcd"), "--log-level=warn",
+		"--listen-client-urls="+p.etcd, "--advertise-client-urls="+p.etcd,
+		"--listen-peer-urls="+peer, "--initial-advertise-peer-urls="+peer, "--initial-cluster=default="+peer,
+		"--unsafe-no-fsync") // the tests do not need the data after a crash of the machine
 	var err error
 	p.EtcdProxy, err = p.proxy(address)
 	return errors.Join(err, p.Etcd.Start())
