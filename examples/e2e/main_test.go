@@ -24,7 +24,7 @@ import (
 const parallelScenarios = "12"
 
 func TestMain(m *testing.M) {
-	components.DispatchWith(map[string]func() int{kubeletComponent: runKubelet})
+	components.Dispatch(map[string]func() int{kubeletComponent: runKubelet})
 	ctrl.SetLogger(logr.FromSlogHandler(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelError})))
 	flag.Parse()
 	_ = flag.Set("test.parallel", parallelScenarios)

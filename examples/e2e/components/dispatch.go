@@ -34,10 +34,8 @@ const (
 
 // Dispatch runs the component that Variable selects, and exits with its exit code. If Variable is not set, Dispatch
 // returns. Call it first in main or TestMain, because the component parses the arguments of the process.
-func Dispatch() { DispatchWith(nil) }
-
-// DispatchWith is Dispatch with more components, by name. Each returns its exit code.
-func DispatchWith(more map[string]func() int) {
+// The argument has further components, by name. Each returns its exit code.
+func Dispatch(more map[string]func() int) {
 	if link := filepath.Base(os.Args[0]); link == Plugin || link == PluginCompletion {
 		os.Exit(plugin.Main())
 	}
