@@ -15,10 +15,8 @@ type Proxy struct {
 	listener net.Listener
 	delay    atomic.Int64
 	gate     sync.RWMutex // locked while the proxy holds data
-
-	mu          sync.Mutex
-	connections map[net.Conn]struct{}
-	wg          sync.WaitGroup
+	clients  sync.Map     // its keys are the open connections of clients
+	wg       sync.WaitGroup
 }
 
 // newProxy listens on a free port of 127.0.0.1. The target can start to listen later.
@@ -27,7 +25,7 @@ func newProxy(target string) (*Proxy, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &Proxy{target: target, listener: listener, connections: map[net.Conn]struct{}{}}
+	p := &Proxy{target: target, listener: listener}
 	p.wg.Go(func() {
 		for {
 			client, err := listener.Accept()
@@ -54,12 +52,12 @@ func (p *Proxy) Release() { p.gate.Unlock() }
 
 // Cut closes all connections and returns their number. The proxy still accepts new connections.
 func (p *Proxy) Cut() int {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	for conn := range p.connections {
-		_ = conn.Close()
+	count := 0
+	for client := range p.clients.Range {
+		_ = client.(net.Conn).Close() // serve then closes the connection to the target
+		count++
 	}
-	return len(p.connections) / 2 // each connection has a client and a server side
+	return count
 }
 
 func (p *Proxy) close() {
@@ -75,25 +73,13 @@ func (p *Proxy) serve(client net.Conn) {
 		return
 	}
 	defer func() { _ = server.Close() }()
-	p.mu.Lock()
-	p.connections[client], p.connections[server] = struct{}{}, struct{}{}
-	p.mu.Unlock()
-	defer func() {
-		p.mu.Lock()
-		defer p.mu.Unlock()
-		delete(p.connections, client)
-		delete(p.connections, server)
-	}()
-	var directions sync.WaitGroup
-	directions.Go(func() {
+	p.clients.Store(client, nil)
+	defer p.clients.Delete(client)
+	p.wg.Go(func() {
 		_, _ = io.Copy(server, client)
 		_ = server.Close() // ends the other direction
 	})
-	directions.Go(func() {
-		p.copyWithDelay(client, server)
-		_ = client.Close()
-	})
-	directions.Wait()
+	p.copyWithDelay(client, server)
 }
 
 // copyWithDelay delays each piece of data separately, so that the delay does not limit the throughput.
