@@ -7,6 +7,7 @@ import (
 	"sigs.k8s.io/kwok/kustomize/stage/node/fast"
 	heartbeat "sigs.k8s.io/kwok/kustomize/stage/node/heartbeat-with-lease"
 	pod "sigs.k8s.io/kwok/kustomize/stage/pod/fast"
+	kwok "sigs.k8s.io/kwok/pkg/apis/v1alpha1"
 	"sigs.k8s.io/yaml"
 )
 
@@ -28,17 +29,21 @@ const NeverTerminates = "e2e.daemonplan.dev/never-terminates"
 // Dead is a node label. A node with this label has no kubelet.
 const Dead = "e2e.daemonplan.dev/dead"
 
-// recoveryStage makes a running node or pod ready after ten seconds without readiness. The parameter is the kind.
-const recoveryStage = `
+// stageHead selects the objects that are not terminating. Its parameters are the name of the stage, the kind of the objects,
+// and the rest of the stage, which starts with further expressions of the selector.
+const stageHead = `
 apiVersion: kwok.x-k8s.io/v1alpha1
 kind: Stage
 metadata:
-  name: recovery
+  name: %s
 spec:
   resourceRef: {apiGroup: v1, kind: %s}
   selector:
     matchExpressions:
-    - {key: .metadata.deletionTimestamp, operator: DoesNotExist}
+    - {key: .metadata.deletionTimestamp, operator: DoesNotExist}%s`
+
+// recoveryStage makes a running node or pod ready after ten seconds without readiness.
+const recoveryStage = `
     - {key: .status.phase, operator: In, values: [Running]}
     - {key: '.status.conditions.[] | select( .type == "Ready" ) | .status', operator: NotIn, values: ["True"]}
   delay: {durationMilliseconds: 10000}
@@ -52,15 +57,6 @@ spec:
 
 // crashStage puts a new pod into a crash loop.
 const crashStage = `
-apiVersion: kwok.x-k8s.io/v1alpha1
-kind: Stage
-metadata:
-  name: crash
-spec:
-  resourceRef: {apiGroup: v1, kind: Pod}
-  selector:
-    matchExpressions:
-    - {key: .metadata.deletionTimestamp, operator: DoesNotExist}
     - {key: .status.phase, operator: In, values: [Pending]}
   next:
     statusTemplate: |
@@ -80,15 +76,6 @@ spec:
 
 // noSpaceStage fails the pull of a new pod. The time is in the past, so that tests need no short deadline, which a slow pod could miss.
 const noSpaceStage = `
-apiVersion: kwok.x-k8s.io/v1alpha1
-kind: Stage
-metadata:
-  name: no-space
-spec:
-  resourceRef: {apiGroup: v1, kind: Pod}
-  selector:
-    matchExpressions:
-    - {key: .metadata.deletionTimestamp, operator: DoesNotExist}
     - {key: .status.containerStatuses, operator: DoesNotExist}
   next:
     statusTemplate: |
@@ -106,15 +93,6 @@ spec:
 
 // rejectStage rejects a new pod. As in Kubernetes v1.37.2, the pod gets no statuses of containers.
 const rejectStage = `
-apiVersion: kwok.x-k8s.io/v1alpha1
-kind: Stage
-metadata:
-  name: reject
-spec:
-  resourceRef: {apiGroup: v1, kind: Pod}
-  selector:
-    matchExpressions:
-    - {key: .metadata.deletionTimestamp, operator: DoesNotExist}
     - {key: .status.phase, operator: In, values: [Pending]}
   next:
     statusTemplate: |
@@ -131,7 +109,7 @@ func stages() (string, error) {
 		return `.spec.nodeName as $node | ` + annotation(key) + ` // "" | split(",") | .[] | select(. == $node)`
 	}
 	crashes, noSpace, rejected := namesNode(CrashesOn), namesNode(NoSpaceOn), namesNode(RejectedOn)
-	parts := []string{heartbeat.DefaultNodeHeartbeatWithLease, fmt.Sprintf(recoveryStage, "Node"), pod.DefaultPodComplete}
+	parts := []string{heartbeat.DefaultNodeHeartbeatWithLease, fmt.Sprintf(stageHead, "recovery", "Node", recoveryStage), pod.DefaultPodComplete}
 	for _, s := range []struct {
 		stage, operator string
 		keys            []string
@@ -139,10 +117,10 @@ func stages() (string, error) {
 		{fast.DefaultNodeInit, "DoesNotExist", []string{".status.phase"}},
 		{pod.DefaultPodReady, "DoesNotExist", []string{annotation(NeverReady), crashes, noSpace, rejected}},
 		{pod.DefaultPodDelete, "DoesNotExist", []string{annotation(NeverTerminates)}},
-		{fmt.Sprintf(recoveryStage, "Pod"), "DoesNotExist", []string{crashes}},
-		{crashStage, "Exists", []string{crashes}},
-		{noSpaceStage, "Exists", []string{noSpace}},
-		{rejectStage, "Exists", []string{rejected}},
+		{fmt.Sprintf(stageHead, "recovery", "Pod", recoveryStage), "DoesNotExist", []string{crashes}},
+		{fmt.Sprintf(stageHead, "crash", "Pod", crashStage), "Exists", []string{crashes}},
+		{fmt.Sprintf(stageHead, "no-space", "Pod", noSpaceStage), "Exists", []string{noSpace}},
+		{fmt.Sprintf(stageHead, "reject", "Pod", rejectStage), "Exists", []string{rejected}},
 	} {
 		stage, err := restrict(s.stage, s.operator, s.keys)
 		if err != nil {
@@ -155,20 +133,14 @@ func stages() (string, error) {
 
 // restrict adds an expression for each key to the selector of a stage.
 func restrict(stage, operator string, keys []string) (string, error) {
-	var object map[string]any
-	if err := yaml.Unmarshal([]byte(stage), &object); err != nil {
+	var object kwok.Stage
+	if err := yaml.UnmarshalStrict([]byte(stage), &object); err != nil {
 		return "", err
 	}
-	spec, _ := object["spec"].(map[string]any)
-	selector, _ := spec["selector"].(map[string]any)
-	expressions, ok := selector["matchExpressions"].([]any)
-	if !ok {
-		return "", fmt.Errorf("this kwok stage has no spec.selector.matchExpressions: %s", stage)
-	}
+	selector := object.Spec.Selector
 	for _, key := range keys {
-		expressions = append(expressions, map[string]any{"key": key, "operator": operator})
+		selector.MatchExpressions = append(selector.MatchExpressions, kwok.MatchExpression{Key: key, Operator: kwok.SelectorOperator(operator)})
 	}
-	selector["matchExpressions"] = expressions
 	text, err := yaml.Marshal(object)
 	return string(text), err
 }
