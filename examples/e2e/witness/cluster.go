@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/go-logr/logr"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -12,6 +13,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/apimachinery/pkg/watch"
+	scheduling "k8s.io/component-helpers/scheduling/corev1"
+	podutil "k8s.io/kubernetes/pkg/api/v1/pod"
+	daemonutil "k8s.io/kubernetes/pkg/controller/daemon/util"
 )
 
 // cluster contains the objects after a change.
@@ -64,23 +68,11 @@ func shouldRun(ds *appsv1.DaemonSet, node *corev1.Node) bool {
 	if !labels.SelectorFromSet(spec.NodeSelector).Matches(labels.Set(node.Labels)) {
 		return false
 	}
-	return !slices.ContainsFunc(node.Spec.Taints, func(taint corev1.Taint) bool {
+	_, untolerated := scheduling.FindMatchingUntoleratedTaint(logr.Discard(), node.Spec.Taints, spec.Tolerations, func(taint *corev1.Taint) bool {
 		// The pods of DaemonSets tolerate the taints that Kubernetes adds to nodes.
-		return taint.Effect != corev1.TaintEffectPreferNoSchedule && !strings.HasPrefix(taint.Key, "node.kubernetes.io/") &&
-			!isTolerated(spec.Tolerations, taint)
-	})
-}
-
-func isTolerated(tolerations []corev1.Toleration, taint corev1.Taint) bool {
-	return slices.ContainsFunc(tolerations, func(t corev1.Toleration) bool {
-		if t.Effect != "" && t.Effect != taint.Effect {
-			return false
-		}
-		if t.Operator == corev1.TolerationOpExists {
-			return t.Key == "" || t.Key == taint.Key
-		}
-		return t.Key == taint.Key && t.Value == taint.Value
-	})
+		return taint.Effect != corev1.TaintEffectPreferNoSchedule && !strings.HasPrefix(taint.Key, "node.kubernetes.io/")
+	}, false)
+	return !untolerated
 }
 
 // podsByNode returns the pods of a DaemonSet.
@@ -96,21 +88,8 @@ func (c *cluster) podsByNode(ds *appsv1.DaemonSet) map[string][]*corev1.Pod {
 
 // nodeOf returns the node that a pod is bound or pinned to. It returns an empty string if there is none.
 func nodeOf(pod *corev1.Pod) string {
-	if pod.Spec.NodeName != "" {
-		return pod.Spec.NodeName
-	}
-	affinity := pod.Spec.Affinity
-	if affinity == nil || affinity.NodeAffinity == nil || affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution == nil {
-		return ""
-	}
-	for _, term := range affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution.NodeSelectorTerms {
-		for _, field := range term.MatchFields {
-			if field.Key == metav1.ObjectNameField && len(field.Values) == 1 {
-				return field.Values[0]
-			}
-		}
-	}
-	return ""
+	node, _ := daemonutil.GetTargetNodeName(pod)
+	return node
 }
 
 func revisionOf(pod *corev1.Pod) string { return pod.Labels[appsv1.ControllerRevisionHashLabelKey] }
@@ -131,19 +110,8 @@ func isLive(pod *corev1.Pod) bool {
 	return pod.DeletionTimestamp == nil && pod.Status.Phase != corev1.PodFailed && pod.Status.Phase != corev1.PodSucceeded
 }
 
-// readySince returns nil if the pod is not ready.
-func readySince(pod *corev1.Pod) *time.Time {
-	for _, c := range pod.Status.Conditions {
-		if c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue {
-			return &c.LastTransitionTime.Time
-		}
-	}
-	return nil
-}
-
 func isAvailable(ds *appsv1.DaemonSet, pod *corev1.Pod, now time.Time) bool {
-	since := readySince(pod)
-	return isLive(pod) && since != nil && !now.Before(since.Add(time.Duration(ds.Spec.MinReadySeconds)*time.Second))
+	return isLive(pod) && podutil.IsPodAvailable(pod, ds.Spec.MinReadySeconds, metav1.NewTime(now))
 }
 
 // unavailable returns the number of desired nodes without an available pod.

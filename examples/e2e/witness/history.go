@@ -13,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/watch"
+	podutil "k8s.io/kubernetes/pkg/api/v1/pod"
 )
 
 // Change is a change of a DaemonSet, a pod or a node.
@@ -78,7 +79,7 @@ func (h History) String() string {
 		switch object := change.Object.(type) {
 		case *corev1.Pod:
 			fmt.Fprintf(&text, "pod %s on %q revision %s phase %s ready %t terminating %t\n", object.Name, nodeOf(object),
-				revisionOf(object), object.Status.Phase, readySince(object) != nil, object.DeletionTimestamp != nil)
+				revisionOf(object), object.Status.Phase, podutil.IsPodReady(object), object.DeletionTimestamp != nil)
 		case *appsv1.DaemonSet:
 			fmt.Fprintf(&text, "DaemonSet %s generation %d observed %d updated %d available %d\n", object.Name, object.Generation,
 				object.Status.ObservedGeneration, object.Status.UpdatedNumberScheduled, object.Status.NumberAvailable)
