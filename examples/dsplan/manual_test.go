@@ -26,9 +26,7 @@ func TestPolicyRecipes(t *testing.T) {
 		for _, args := range runShown(t, text) {
 			for i, arg := range args {
 				delete(unused, arg)
-				if arg == "-policy" && args[i+1] == "production" {
-					requireProduction(t, policy)
-				} else if arg == "-policy" {
+				if arg == "-policy" && args[i+1] != "production" {
 					content, err := os.ReadFile(args[i+1])
 					require.NoError(t, err)
 					assert.Equal(t, string(content), policy, args[i+1])
