@@ -39,6 +39,8 @@ func TestUnreadableRecords(t *testing.T) {
 	for _, give := range []string{
 		"", "null", "[]", "{}", `{"version":2,"attempt":1}`, `{"version":1}`, `{"version":1,"attempt":1,"passed":-1}`,
 		`{"version":1,"attempt":1,"chosen":["a"]}`, `{"version":1,"attempt":1,"started":"noon"}`, version1 + version1,
+		`{"version":1,"attempt":1,"chosen":["3EyG"]}`, `{"version":1,"attempt":1,"chosen":["3EyGAeyM!"]}`,
+		`{"version":1,"attempt":1,"started":"2026-03-10T12:00:00+24:00"}`,
 	} {
 		_, err := rollout.ParseRecord([]byte(give))
 		require.Error(t, err, give)

@@ -20,11 +20,22 @@ func TestRejectionNamesItsCause(t *testing.T) {
 			l.sync()
 		}
 	}
+	exits := func(code int32) func(*timeline) {
+		return func(l *timeline) {
+			l.changePod(l.pod("n00"), func(p *corev1.Pod) {
+				p.Status.Phase, p.Status.ContainerStatuses[0].State = corev1.PodFailed, corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: code}}
+				l.setReady(p, corev1.ConditionFalse)
+			})
+			l.sync()
+		}
+	}
 	for _, tt := range []struct {
 		give func(*timeline)
 		want string
 	}{
 		{waits("crash"), "a crash of the new pod (CrashLoopBackOff)"},
+		{exits(1), "a crash of the new pod (CrashLoopBackOff)"},
+		{exits(0), "a new pod that was not ready in time (NotReady)"},
 		{waits("unready"), "a new pod that was not ready in time (NotReady)"},
 		{waits("ErrImagePull: not found"), "an image that could not be pulled (ErrImagePull)"},
 		{waits("CreateContainerConfigError: secret not found"), "a new pod that could not run (CreateContainerConfigError)"},
@@ -56,4 +67,13 @@ func TestRejectionNamesItsCause(t *testing.T) {
 			require.NotContains(t, l.plan.Rollout.Message, "The cause")
 		})
 	}
+}
+
+func TestPodThatNoSchedulerBindsIsTheCause(t *testing.T) {
+	l := newTimeline(t, 3, 1, production)
+	l.release("v2")
+	l.runUntil(1)
+	l.changePod(l.pod("n00"), func(p *corev1.Pod) { p.Spec.NodeName = "" }) // its affinity still names the node
+	l.run(6 * time.Minute)
+	require.Contains(t, l.stalled[0], "(Unschedulable)")
 }

@@ -66,6 +66,8 @@ func TestInvalidPolicyInGo(t *testing.T) {
 		{listOf(fromSpec, rollout.Policy{Rules: rollout.Rules{Method: rollout.Method{Gate: "b"}}}), "gate: a policy can have only one"},
 		{listOf(policy.Gate("")), `gate: "" is not a label key`},
 		{listOf(policy.Gate("a b")), `gate: "a b" is not a label key`},
+		{listOf(rollout.Policy{Rules: rollout.Rules{Method: rollout.Method{Gate: "a b"}}}), `gate: "a b" is not a label key`},
+		{listOf(policy.Canary(-1), policy.Gate(gate), policy.Gate("b")), "canary.nodes: must be at least 1"},
 		{listOf(policy.Gate("kubernetes.io/os")), "gate: must be a node label of your own"},
 		{listOf(policy.Gate(gate), policy.PerGroup(gate, 1)), "gate: must differ from perGroup.nodeLabel"},
 		{listOf(policy.Waves(gated), policy.Gate(gate)), "gate: must differ from the labels of waves"},
@@ -123,11 +125,13 @@ func TestIneffectivePolicyInGo(t *testing.T) {
 		{listOf(policy.Tolerate(two), policy.Tolerate(one)), "tolerateFailed: is set twice"},
 		{listOf(policy.MaxFailed(2, time.Minute, false), policy.MaxFailed(1, time.Minute, true)), "maxFailed: is set twice"},
 		{listOf(policy.Canary(1), policy.Approval("a"), policy.Approval("b")), "approval: is set twice"},
+		{listOf(policy.Canary(0), policy.Tolerate(two), policy.Tolerate(one)), "canary.nodes: must be at least 1"},
 
 		{listOf(policy.Approval(), policy.Bake(time.Minute), policy.Analysis(), policy.Canary(1)), ""},
 		{listOf(policy.Approval(), policy.Bake(time.Minute), handWritten(rollout.Pace{Canary: 1})), ""},
 		{listOf(policy.Approval(), handWritten(rollout.Pace{InOrder: true})), ""},
 		{listOf(policy.Gate("example.com/a"), policy.Gate("example.com/a")), ""},
+		{listOf(policy.Canary(1), policy.Approval("a"), policy.Approval("a")), ""},
 		{listOf(policy.PerGroup("zone", 1), policy.PerGroup("zone", 2), policy.Tolerate(one), policy.Tolerate(one), policy.Partition(0)), ""},
 	} {
 		for way, p := range waysToPass(tt.give...) {

@@ -57,7 +57,11 @@ func (s *story) history() (list []string) {
 
 func changesOf(plan daemonset.Plan) (list []string) {
 	for _, c := range plan.Creates {
-		list = append(list, "create "+c.Node+" "+plan.Pod(c).Spec.Containers[0].Image)
+		text := "create " + c.Node + " " + plan.Pod(c).Spec.Containers[0].Image
+		if c.Stable != nil {
+			text += " or else " + c.Stable.Spec.Containers[0].Image
+		}
+		list = append(list, text)
 	}
 	for _, d := range plan.Deletes {
 		list = append(list, "delete "+d.Node+" ("+string(d.Reason)+")")

@@ -14,6 +14,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/daemonplan/daemonplan/daemonset"
@@ -54,7 +55,9 @@ func (s *story) Run(command string) (string, error) {
 		}
 	case "show": // the plan of the next step
 		s.step()
-		return s.describe(s.compute()), nil
+		plan := s.compute()
+		s.requireFollowsRecord()
+		return s.describe(plan), nil
 	default:
 		if !s.actAsUser(verb, rest) && !s.actOnNodes(verb, rest) {
 			return "", fmt.Errorf("unknown command %q", verb)
@@ -82,6 +85,12 @@ func (s *story) begin(text string) {
 			ds.Spec.UpdateStrategy = rollingUpdate(intstr.FromInt(0), intstr.FromInt(n))
 		case "minReadySeconds":
 			ds.Spec.MinReadySeconds = int32(n)
+		case "burst":
+			o.Burst = n
+		case "tolerates-all":
+			ds.Spec.Template.Spec.Tolerations = []corev1.Toleration{{Operator: corev1.TolerationOpExists}}
+		case "custom-resource":
+			o.Owner = schema.GroupVersionKind{Group: "example.com", Version: "v1", Kind: "Agent"}
 		case "steer":
 			o.Steer = true
 		case "no-record":
@@ -121,6 +130,8 @@ func (s *story) actAsUser(verb, rest string) bool {
 				p.Spec.NodeSelector = map[string]string{"pool": strings.TrimPrefix(rest, "pool=")}
 			}
 		})
+	case "tolerate-nothing":
+		template(func(p *podTemplate) { p.Spec.Tolerations = nil })
 	case "policy": // policy {POLICY}
 		s.setPolicy(rest[1 : len(rest)-1])
 	case "approve":

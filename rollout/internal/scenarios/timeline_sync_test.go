@@ -3,6 +3,8 @@ package scenarios_test
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -34,7 +36,7 @@ func (l *timeline) sync() {
 			l.removeRevision(c.Revision.Name)
 		}
 	}
-	l.applyPods()
+	l.applyPods(l.plan)
 	l.applyMethods()
 	if l.plan.Rollout != nil && l.plan.Rollout.Stalled {
 		l.stalled = append(l.stalled, l.plan.Rollout.String())
@@ -65,6 +67,28 @@ func (l *timeline) compute() daemonset.Plan {
 	require.Equal(l.t, plan, got, "the Planner differs from Compute")
 	require.Empty(l.t, plan.Claims)
 	return plan
+}
+
+// requireFollowsRecord removes each field from the stored record in turn, and brings it back. A Planner must notice each change.
+func (l *timeline) requireFollowsRecord() {
+	l.t.Helper()
+	for _, stored := range l.planner.Snapshot().Objects.Revisions {
+		var fields map[string]json.RawMessage
+		if stored.Name != l.plan.Revision.Name || json.Unmarshal([]byte(stored.Annotations[daemonset.RecordAnnotation]), &fields) != nil {
+			continue
+		}
+		for _, key := range slices.Sorted(maps.Keys(fields)) {
+			rest, changed := maps.Clone(fields), stored.DeepCopy()
+			delete(rest, key)
+			text, err := json.Marshal(rest)
+			require.NoError(l.t, err)
+			changed.Annotations[daemonset.RecordAnnotation] = string(text)
+			for _, revision := range []*appsv1.ControllerRevision{changed, stored} {
+				l.planner.PutRevision(revision)
+				l.compute()
+			}
+		}
+	}
 }
 
 // isDue reports whether a time has come that the last plan has named.
@@ -100,16 +124,27 @@ func (l *timeline) deletePod(p *corev1.Pod) {
 	l.changePod(p, func(p *corev1.Pod) { p.DeletionTimestamp = &metav1.Time{Time: l.now} })
 }
 
-func (l *timeline) applyPods() {
-	for _, c := range l.plan.Creates {
+// runStockController creates and deletes pods as kube-controller-manager does for a steered DaemonSet.
+func (l *timeline) runStockController() {
+	s := l.planner.Snapshot()
+	s.Now, s.Objects.DaemonSet = l.now, s.Objects.DaemonSet.DeepCopy()
+	s.Objects.DaemonSet.Spec.UpdateStrategy = appsv1.DaemonSetUpdateStrategy{Type: appsv1.OnDeleteDaemonSetStrategyType}
+	plan, err := daemonset.Compute(s, daemonset.Options{Owner: l.options.Owner})
+	require.NoError(l.t, err)
+	plan.Deletes = slices.DeleteFunc(plan.Deletes, func(d daemonset.PodDelete) bool { return d.Reason == daemonset.PullEnded })
+	l.applyPods(plan)
+}
+
+func (l *timeline) applyPods(plan daemonset.Plan) {
+	for _, c := range plan.Creates {
 		if l.changed = true; !l.noPods { // a controller repeats a refused create
-			p := l.plan.Pod(c).DeepCopy()
+			p := plan.Pod(c).DeepCopy()
 			p.Name = fmt.Sprintf("agent-%05d", l.serial)
 			l.create(p, c.Node)
 			l.note("create", c.Node)
 		}
 	}
-	for _, d := range l.plan.Deletes {
+	for _, d := range plan.Deletes {
 		require.Equal(l.t, l.pods[d.Pod.Name].UID, d.Pod.UID)
 		l.deletePod(l.pods[d.Pod.Name])
 		if d.Reason == daemonset.PullEnded {

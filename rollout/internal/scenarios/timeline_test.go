@@ -228,6 +228,9 @@ func (l *timeline) step() {
 	l.now = l.now.Add(10 * time.Second)
 	l.runKubelets()
 	l.runGate()
+	if l.options.Steer {
+		l.runStockController()
+	}
 }
 
 // runUntil runs until this many nodes have a pod of v2.
