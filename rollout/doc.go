@@ -1,15 +1,16 @@
 // Package rollout chooses the nodes that a rolling update changes next.
 //
-// Most users need only a few of its names:
+// Most users import it for these names, and let package daemonset do the planning:
 //
-//   - [Decide] is the rolling update of the Kubernetes DaemonSet controller, as a pure function. The caller describes each node
-//     and its pods, and passes a [Budget]. The result lists the pods to delete, the nodes on which to create a pod first, and
-//     the nodes that must wait. Every entry has a [Reason].
 //   - A [Policy] makes an update slower or leaves out nodes. It has two functions, which return the [Terms] of one node and the
 //     [Pace] of the whole update. The package rollout/policy has ready-made policies, which users can also write as YAML.
 //   - [PassedLabel], [FailedLabel] and [RequestLabel] are for programs that give verdicts or act as a gate.
 //
-// The other names serve package daemonset, which plans a whole sync and stores what a policy must remember.
+// A sync of package daemonset calls [Input.Evaluate] for each changed node, and adds the results to [Totals]. [Totals.Select]
+// then decides how many nodes can go, and [Totals.Take] says which ones. With a policy, the sync also stores a [Record].
+//
+// [Decide] takes the same steps for all nodes in one call, and stores nothing. The sync does not call it. It serves callers that
+// want only the rolling update of Kubernetes: they describe each node and its pods, and get the pods to delete or create.
 //
 // The rules are those of Kubernetes v1.37.2, and [Input.EmulatedVersion] selects older ones. Kubernetes chooses among
 // equal nodes at random, and this package by rank and name.
@@ -23,7 +24,7 @@
 //   - The files policy*.go apply the two functions of a [Policy], which have no memory.
 //   - The files attempt*.go apply its [Rules], such as stages and failure limits, which need a [Record].
 //
-// The files pod*.go read the status of a pod for all layers.
+// The files pod*.go read the status of a pod for all layers. The tests of attempts are in internal/scenarios, because they need whole syncs.
 //
 // In an [Attempt], attempt_observe.go reads a node. The node then answers the five questions in attempt_answers.go, and adds a few
 // details that fit no question. Totals count both. Three things follow from these counts: the next record in attempt_next.go, the

@@ -1,3 +1,3 @@
-// Package scenarios tests the rules of rollout policies, which are in rollout/attempt*.go and daemonset/policy*.go. It contains only
-// tests. They need whole syncs, so they import package daemonset.
+// Package scenarios tests the rules in rollout/attempt*.go and daemonset/policy*.go. It contains only tests, and docs/testing.md
+// says how to add one.
 package scenarios

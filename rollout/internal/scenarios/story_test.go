@@ -25,7 +25,7 @@ import (
 )
 
 // TestStories plays the scripts in testdata/stories on a timeline. Each story ends at a moment at which one condition of a rule
-// decides the plan. The name of its file is that of the file with the rule.
+// decides the plan. Its file is named after the file with the rule, and the comment above it names the function.
 //
 // The output shows what the rules do today. A difference means that a rule has changed, and you must judge whether that is right.
 func TestStories(t *testing.T) {
