@@ -58,7 +58,7 @@ func (s *weighed) findPart() part {
 		return noPart
 	case s.reached:
 		return reachedPart
-	case s.isHeld() || s.Eligible && s.skipped == "":
+	case s.held || s.Eligible && s.skipped == "":
 		return laterPart
 	}
 	return noPart
@@ -67,7 +67,7 @@ func (s *weighed) findPart() part {
 // isExempt reports whether the policy or Rules.Tolerate frees the node from the budget. A held node stays in the budget, because
 // its gate can have drained it.
 func (s *weighed) isExempt() bool {
-	return s.terms.Exempt || s.tolerates() && s.evidence.isExcuse() && !s.isHeld()
+	return s.terms.Exempt || s.tolerates() && s.evidence.isExcuse() && !s.held
 }
 
 func (s *observed) whySkipped() Reason {
@@ -75,7 +75,7 @@ func (s *observed) whySkipped() Reason {
 	case s.reached || s.Object == nil || !s.Eligible && len(s.Pods) == 0:
 	case rules.SkipIneligible && !s.Eligible:
 		return Misscheduled
-	case rules.SkipDown && s.outage != nil && !s.isHeld(): // a gate can restart the node
+	case rules.SkipDown && s.outage != nil && !s.held: // a gate can restart the node
 		return NodeDown
 	}
 	return ""
@@ -94,7 +94,7 @@ func (s *observed) isCounted() bool {
 // always joining or leaving.
 func (s *weighed) comesOrGoes() Reason {
 	switch p := s.updated; {
-	case !s.tolerates() || !s.attempt.isStable() || s.outdated != nil || s.isHeld() || s.evidence.isAgainst():
+	case !s.tolerates() || !s.attempt.isStable() || s.outdated != nil || s.held || s.evidence.isAgainst():
 	case s.Object == nil:
 		return NodeRemoved
 	case p != nil && p.Health == NotReady && s.hasCome(s.startsBy(p)):

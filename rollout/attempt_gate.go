@@ -44,31 +44,15 @@ func (a *Attempt) hasToken(o *metav1.ObjectMeta, label string) bool {
 		o.Labels[label] != "" && strings.HasPrefix(o.Labels[label], a.tokenPrefix())
 }
 
-// gateState says how far the gate is on a node.
-type gateState uint8
-
-const (
-	gateIdle      gateState = iota // the node has neither a request nor the label of the gate
-	gateHeld                       // the node has the label, or a request that no longer applies
-	gateRequested                  // the request for the outdated pod applies; that counts as the start of the update
-)
-
-func (s *observed) findGate() gateState {
+// hasGateLabel reports whether the node has the label of the gate, or one of its pods has a request. The request need not apply.
+func (s *observed) hasGateLabel() bool {
 	key := s.attempt.Rules.Method.Gate
 	if key == "" || s.Object == nil {
-		return gateIdle
+		return false
 	}
-	switch _, answered := s.Object.Labels[key]; {
-	case s.outdated != nil && s.attempt.IsRequested(s.outdated.Object):
-		return gateRequested
-	case answered || slices.ContainsFunc(s.Pods, func(p Pod) bool { return p.Object.Labels[RequestLabel] != "" }):
-		return gateHeld
-	}
-	return gateIdle
+	_, answered := s.Object.Labels[key]
+	return answered || slices.ContainsFunc(s.Pods, func(p Pod) bool { return p.Object.Labels[RequestLabel] != "" })
 }
-
-// isHeld reports whether the node uses the budget because of the gate; see RequestLabel.
-func (s *observed) isHeld() bool { return s.gate != gateIdle }
 
 // isGateOpen reports whether the gate has answered the request of the node with its token.
 func (s *observed) isGateOpen() bool {
@@ -77,14 +61,14 @@ func (s *observed) isGateOpen() bool {
 
 // lacksPodBehindGate reports whether a prepared node waits for its new pod. Even in a pause, it must not get the stable template.
 func (s *observed) lacksPodBehindGate() bool {
-	return s.Missing && s.Role != OnlyStable && s.isHeld() && s.hasTurn() && s.attempt.hasToken(&s.Object.ObjectMeta, s.attempt.Rules.Method.Gate)
+	return s.Missing && s.Role != OnlyStable && s.held && s.hasTurn() && s.attempt.hasToken(&s.Object.ObjectMeta, s.attempt.Rules.Method.Gate)
 }
 
 // yieldsGate reports whether a sick node gets its request after the working nodes. Its gate would wait for a working pod for ever.
 // A stage that has chosen the node needs it. The record keeps such a choice after the stages have changed.
 func (s *observed) yieldsGate() bool {
 	needed := s.chosen && s.stage.chooses()
-	return s.tolerates() && s.sick && s.works() && s.attempt.Rules.Method.Gate != "" && s.isUntouched() && !s.isHeld() && !needed
+	return s.tolerates() && s.sick && s.works() && s.attempt.Rules.Method.Gate != "" && s.isUntouched() && !s.held && !needed
 }
 
 // Yields reports whether the request of a prepared node must be withdrawn. The node waits for the budget, and the broken pods that

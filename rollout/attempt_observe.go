@@ -27,7 +27,8 @@ type observed struct {
 	updated, outdated *Pod                  // nil if the node has no such pod that is not terminating
 	outage            *corev1.NodeCondition // nil if the node is ready
 	chosen            bool                  // the node is in Record.Chosen
-	gate              gateState
+	held              bool                  // the node uses the budget because of the gate; see RequestLabel
+	requested         bool                  // the request for the outdated pod applies; that counts as the start of the update
 	verdict           verdict
 
 	// These fields say how near the update has come.
@@ -58,7 +59,8 @@ func (s *observed) observe(in *Input, n *Node, terms *Terms) {
 		}
 	}
 	s.digest, s.outage = DigestOf(n.Name), Outage(n.Object)
-	s.chosen, s.gate, s.verdict = inSet(a.Record.Chosen, s.digest), s.findGate(), s.findVerdict()
+	s.chosen, s.held, s.verdict = inSet(a.Record.Chosen, s.digest), s.hasGateLabel(), s.findVerdict()
+	s.requested = s.held && s.outdated != nil && a.IsRequested(s.outdated.Object)
 
 	s.turn = s.findTurn()
 	s.reached = s.isReached()
@@ -116,7 +118,7 @@ func (s *observed) stagesAllow() bool {
 	if s.stage == nil || slices.ContainsFunc(a.Rules.Stages[:a.Record.Passed+1], s.belongsTo) {
 		return true
 	}
-	if s.lacksFirstPod() && s.isHeld() { // its gate waits for a working pod, and the stable template gives it none
+	if s.lacksFirstPod() && s.held { // its gate waits for a working pod, and the stable template gives it none
 		return true
 	}
 	return s.Missing && inSet(a.Record.Early, s.digest) || s.endsRepair() // the stable template did not work there
@@ -200,7 +202,7 @@ func (s *observed) isVacated() bool { return s.Role == OnlyStable && s.hasTurn()
 // hasSucceeded reports whether the node is as the current template wants it. A template that selects no node at all never succeeds.
 func (s *observed) hasSucceeded() bool {
 	runs := s.works() && s.outdated == nil && pairOf(s.Pods).updated.available()
-	return runs && s.verdict != verdictFailed && !s.isHeld() || s.isVacated() && s.desired > 0
+	return runs && s.verdict != verdictFailed && !s.held || s.isVacated() && s.desired > 0
 }
 
 func (s *observed) hasStableHash(p *Pod) bool {

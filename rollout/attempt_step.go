@@ -13,7 +13,7 @@ func (s *weighed) limitSteps(u *NodeUpdate) {
 		if u.starts() {
 			s.limitStep(u)
 		}
-		if s.isHeld() && u.Limit == LimitPolicy {
+		if s.held && u.Limit == LimitPolicy {
 			u.Limit = limitHeld
 		}
 	}
@@ -24,7 +24,7 @@ func (s *weighed) limitStep(u *NodeUpdate) {
 	switch {
 	case s.isExcusedFromPull():
 		u.wait(PullFailed)
-	case s.gate == gateRequested:
+	case s.requested:
 		s.limitRequested(u)
 	case s.terms.Wait != "":
 		u.wait(s.terms.Wait)
@@ -58,7 +58,7 @@ func (s *weighed) limitBeforeTurn() Limit {
 	switch {
 	case !s.oldBroken || s.unreachable() || s.Missing, s.yieldsGate(): // it would take the place of a node that can get a request
 		return LimitTurn
-	case s.isHeld(): // its gate waits for a working pod, and no other node may get a request
+	case s.held: // its gate waits for a working pod, and no other node may get a request
 		return LimitPolicy
 	}
 	return LimitEarly
@@ -104,7 +104,7 @@ func (s *observed) expectsRecovery() bool {
 func (s *weighed) finalTerms() Terms {
 	t := *s.terms
 	t.Wait, t.Exempt = cmp.Or(t.Wait, s.skipped), s.isExempt() || s.skipped != ""
-	t.UsesBudget = t.UsesBudget || s.isHeld()
+	t.UsesBudget = t.UsesBudget || s.held
 	t.Failed = t.Failed || s.attempt.Rules.MaxFailed != nil && s.newBroken && s.updated.Health == NotReady && s.evidence != stillSick
 	return t
 }
@@ -117,7 +117,7 @@ func (s *weighed) countProgress(u *NodeUpdate, result *policyResult) (p Progress
 	}
 	if s.Missing && s.Role != OnlyStable { // the update has yet to start there
 		p.Outdated = 1
-	} else if s.gate == gateRequested {
+	} else if s.requested {
 		p.Outdated = 0
 	}
 	switch {
