@@ -29,7 +29,6 @@ type observed struct {
 	chosen            bool                  // the node is in Record.Chosen
 	held              bool                  // the node uses the budget because of the gate; see RequestLabel
 	requested         bool                  // the request for the outdated pod applies; that counts as the start of the update
-	verdict           verdict
 
 	// These fields say how near the update has come.
 	turn    turn
@@ -59,7 +58,7 @@ func (s *observed) observe(in *Input, n *Node, terms *Terms) {
 		}
 	}
 	s.digest, s.outage = DigestOf(n.Name), Outage(n.Object)
-	s.chosen, s.held, s.verdict = inSet(a.Record.Chosen, s.digest), s.hasGateLabel(), s.findVerdict()
+	s.chosen, s.held = inSet(a.Record.Chosen, s.digest), s.hasGateLabel()
 	s.requested = s.held && s.outdated != nil && a.IsRequested(s.outdated.Object)
 
 	s.turn = s.findTurn()
@@ -69,24 +68,14 @@ func (s *observed) observe(in *Input, n *Node, terms *Terms) {
 	s.sick, s.overdue, s.pull = s.isSick(), s.whyOverdue(), s.findPullProblem()
 }
 
-// verdict is the result of the analysis of an updated pod.
-type verdict uint8
+// needsVerdict reports whether Rules.Analysis applies to a pod of the node.
+func (s *observed) needsVerdict() bool {
+	return s.attempt.Rules.Analysis && s.updated != nil && s.onTrial
+}
 
-const (
-	verdictPassed verdict = iota // or the node needs none
-	verdictMissing
-	verdictFailed
-)
-
-func (s *observed) findVerdict() verdict {
-	switch {
-	case !s.attempt.Rules.Analysis || s.updated == nil || !s.onTrial:
-	case slices.Contains(s.attempt.Hashes, s.updated.Object.Labels[FailedLabel]):
-		return verdictFailed
-	case !slices.Contains(s.attempt.Hashes, s.updated.Object.Labels[PassedLabel]):
-		return verdictMissing
-	}
-	return verdictPassed
+// hasVerdict reports whether the updated pod needs a verdict, and has this one: PassedLabel or FailedLabel.
+func (s *observed) hasVerdict(label string) bool {
+	return s.needsVerdict() && slices.Contains(s.attempt.Hashes, s.updated.Object.Labels[label])
 }
 
 // turn says whether the stages let a node update.
@@ -202,7 +191,7 @@ func (s *observed) isVacated() bool { return s.Role == OnlyStable && s.hasTurn()
 // hasSucceeded reports whether the node is as the current template wants it. A template that selects no node at all never succeeds.
 func (s *observed) hasSucceeded() bool {
 	runs := s.works() && s.outdated == nil && pairOf(s.Pods).updated.available()
-	return runs && s.verdict != verdictFailed && !s.held || s.isVacated() && s.desired > 0
+	return runs && !s.hasVerdict(FailedLabel) && !s.held || s.isVacated() && s.desired > 0
 }
 
 func (s *observed) hasStableHash(p *Pod) bool {

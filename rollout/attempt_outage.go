@@ -43,7 +43,7 @@ func (s *observed) isUnwell(p *Pod) bool {
 func (s *weighed) podSharesOutage() bool {
 	r := &s.attempt.Record
 	isRecent := !r.Disturbed.IsZero() || !s.hasCome(r.Recovered.Add(s.deadline()))
-	return isRecent && s.works() && s.updated != nil && !s.wasSick() && !s.evidence.isExcuse() && s.verdict != verdictFailed && s.isUnwell(s.updated)
+	return isRecent && s.works() && s.updated != nil && !s.wasSick() && !s.evidence.isExcuse() && s.evidence != failedAnalysis && s.isUnwell(s.updated)
 }
 
 // canWitness reports whether the node has a pod of the stable revision that is expected to work. It is false without a record,

@@ -36,7 +36,7 @@ func (s *weighed) standing(c completion) standing { //nolint:cyclop // one list 
 		return sickMember
 	case s.part == noPart || s.evidence.isExcuse():
 		return notMember
-	case ripe && s.verdict == verdictPassed:
+	case ripe && (!s.needsVerdict() || s.hasVerdict(PassedLabel)):
 		return memberBaked
 	case ripe && s.isOptional():
 		return memberOptionalUnjudged

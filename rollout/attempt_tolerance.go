@@ -22,7 +22,7 @@ func (s *observed) isFirstCanary() bool {
 // the template has done no harm there, or had baked.
 func (s *weighed) isTolerable() bool {
 	switch {
-	case !s.tolerates() || s.verdict == verdictFailed:
+	case !s.tolerates() || s.evidence == failedAnalysis:
 		return false
 	case s.isUntouched():
 		return s.hasTolerablePull()
