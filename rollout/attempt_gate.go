@@ -61,7 +61,7 @@ func (s *observed) isGateOpen() bool {
 
 // lacksPodBehindGate reports whether a prepared node waits for its new pod. Even in a pause, it must not get the stable template.
 func (s *observed) lacksPodBehindGate() bool {
-	return s.Missing && s.Role != OnlyStable && s.held && s.hasTurn() && s.attempt.hasToken(&s.Object.ObjectMeta, s.attempt.Rules.Method.Gate)
+	return s.Missing && s.Role != OnlyStable && s.held && s.hasTurn && s.attempt.hasToken(&s.Object.ObjectMeta, s.attempt.Rules.Method.Gate)
 }
 
 // yieldsGate reports whether a sick node gets its request after the working nodes. Its gate would wait for a working pod for ever.

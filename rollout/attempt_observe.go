@@ -31,7 +31,7 @@ type observed struct {
 	requested         bool                  // the request for the outdated pod applies; that counts as the start of the update
 
 	// These fields say how near the update has come.
-	turn    turn
+	hasTurn bool // the stages let the node update, and it does not wait for Record.PodRemoved
 	reached bool // the attempt can be the cause of a problem on the node
 
 	// These symptoms do not depend on each other, and a node can have several.
@@ -61,7 +61,7 @@ func (s *observed) observe(in *Input, n *Node, terms *Terms) {
 	s.chosen, s.held = inSet(a.Record.Chosen, s.digest), s.hasGateLabel()
 	s.requested = s.held && s.outdated != nil && a.IsRequested(s.outdated.Object)
 
-	s.turn = s.findTurn()
+	s.hasTurn = s.stagesAllow() && !s.lostPodUnrecorded()
 	s.reached = s.isReached()
 
 	s.oldBroken, s.newBroken = s.isBroken(s.outdated) || s.oldPodFlaps(), s.isBroken(s.updated)
@@ -78,28 +78,12 @@ func (s *observed) hasVerdict(label string) bool {
 	return s.needsVerdict() && slices.Contains(s.attempt.Hashes, s.updated.Object.Labels[label])
 }
 
-// turn says whether the stages let a node update.
-type turn uint8
-
-const (
-	beforeTurn turn = iota
-	inTurn
-	// unrecordedTurn is a node that only the stable template selects, and that has lost its pod in its turn. It stays without
-	// a pod only once it is in Record.PodRemoved, because the pace can forbid that.
-	unrecordedTurn
-)
-
-func (s *observed) findTurn() turn {
-	switch removed := s.attempt.Record.PodRemoved; {
-	case !s.stagesAllow():
-		return beforeTurn
-	case s.Role == OnlyStable && len(s.Pods) == 0 && len(removed) < maxListed && !inSet(removed, s.digest):
-		return unrecordedTurn
-	}
-	return inTurn
+// lostPodUnrecorded reports whether only the stable template selects the node, which has lost its pod. It stays without
+// a pod only once it is in Record.PodRemoved, because the pace can forbid that.
+func (s *observed) lostPodUnrecorded() bool {
+	removed := s.attempt.Record.PodRemoved
+	return s.Role == OnlyStable && len(s.Pods) == 0 && len(removed) < maxListed && !inSet(removed, s.digest)
 }
-
-func (s *observed) hasTurn() bool { return s.turn == inTurn }
 
 // stagesAllow reports whether the node belongs to the open stage or a passed one, or cannot wait for them.
 func (s *observed) stagesAllow() bool {
@@ -160,7 +144,7 @@ func (s *observed) downUntouched() bool {
 // in a shutdown, in which the kubelet ends the outdated pod. Without a record, each stage seems to have opened just now.
 func (s *observed) downBeforeItsPodRan() bool {
 	r, p := &s.attempt.Record, s.updated
-	return !s.works() && p != nil && !r.Started.IsZero() && !hasRun(p.Object) && (!s.hasTurn() || UpdatedAt(p.Object).Before(r.Opened))
+	return !s.works() && p != nil && !r.Started.IsZero() && !hasRun(p.Object) && (!s.hasTurn || UpdatedAt(p.Object).Before(r.Opened))
 }
 
 // readyChanged returns when the node last went down or became ready. The time is zero without a Ready condition.
@@ -183,10 +167,10 @@ func (s *observed) isUntouched() bool { return s.outdated != nil && s.updated ==
 func (s *observed) lacksFirstPod() bool { return s.Missing && s.Role == OnlyCurrent }
 
 // waitsToBeAdded reports whether the node gets its first pod only in its turn.
-func (s *observed) waitsToBeAdded() bool { return s.lacksFirstPod() && !s.hasTurn() }
+func (s *observed) waitsToBeAdded() bool { return s.lacksFirstPod() && !s.hasTurn }
 
 // isVacated reports whether the update has taken the pod from a node that only the stable template selects.
-func (s *observed) isVacated() bool { return s.Role == OnlyStable && s.hasTurn() && len(s.Pods) == 0 }
+func (s *observed) isVacated() bool { return s.Role == OnlyStable && s.hasTurn && len(s.Pods) == 0 }
 
 // hasSucceeded reports whether the node is as the current template wants it. A template that selects no node at all never succeeds.
 func (s *observed) hasSucceeded() bool {

@@ -41,7 +41,7 @@ func (t *Totals) trialPhase(a *Attempt) Phase { //nolint:cyclop // one list of r
 
 // awaitsTurn reports whether the node is outside the stages so far, and lacks the new template for that reason.
 func (s *observed) awaitsTurn() bool {
-	return s.isCounted() && !s.hasTurn() && s.updated == nil && (s.outdated != nil || !s.joinedInStage())
+	return s.isCounted() && !s.hasTurn && s.updated == nil && (s.outdated != nil || !s.joinedInStage())
 }
 
 // noneWaits reports whether a stage is open, and no node waits for it. Nodes that the stage has yet to choose do not count.

@@ -34,7 +34,7 @@ func (s *weighed) limitStep(u *NodeUpdate) {
 		u.Limit = LimitRepair
 	case s.skipped != "" && !s.endsRepair():
 		u.wait(s.skipped)
-	case !s.hasTurn():
+	case !s.hasTurn:
 		u.Limit = s.limitBeforeTurn()
 	default:
 		s.limitInTurn(u)
