@@ -10,26 +10,25 @@ import (
 type completion uint8
 
 const (
-	nodeIgnored        completion = iota // the node needs no pod, and the account does not name it
+	nodeIgnored        completion = iota // the node needs no pod, or the update has taken it for good; the account does not name the node
 	nodeLeftOut                          // the update is not complete on the node, and does not wait for it
 	nodeSickIncomplete                   // the update still replaces the pod of the sick node, but names the node as left out already
 	nodeIncomplete                       // the update waits for the node
-	nodeVacated                          // the update has taken the pod, because only the stable template selects the node
 	nodeUpdated                          // the node works, and has an available updated pod and no other
 	numCompletions
 )
 
 func (c completion) isLeftOut() bool    { return c == nodeLeftOut || c == nodeSickIncomplete }
 func (c completion) isIncomplete() bool { return c == nodeIncomplete || c == nodeSickIncomplete }
-func (c completion) isComplete() bool   { return c == nodeVacated || c == nodeUpdated }
+func (c completion) isComplete() bool   { return c == nodeIgnored || c == nodeUpdated }
 
 // completion answers how far the update is on the node. The first rule that applies decides.
 func (s *weighed) completion() completion { //nolint:cyclop // one list of rules
 	switch complete := s.hasSucceeded() && !s.evidence.isExcuse(); {
 	case complete && s.updated != nil:
 		return nodeUpdated
-	case complete:
-		return nodeVacated
+	case complete: // only the stable template selects the node
+		return nodeIgnored
 	case s.part == noPart && (s.isCounted() || s.evidence.isExcuse() && s.Object != nil || s.isSickAndWaits()):
 		return nodeLeftOut
 	case s.part == noPart:
