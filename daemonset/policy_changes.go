@@ -21,9 +21,7 @@ func (a *attempt) markAffected(old, r *rollout.Record) {
 		a.markChanged(n)
 	}
 	for _, name := range slices.Concat(changedKeys(old.Awaited, r.Awaited), changedKeys(old.PullWaits, r.PullWaits)) {
-		if n := a.index[name]; n != nil {
-			a.markChanged(n)
-		}
+		a.markNamed(name)
 	}
 	a.markDigests(slices.Concat(
 		inOnlyOne(old.Chosen, r.Chosen), inOnlyOne(old.Failed, r.Failed), inOnlyOne(old.Early, r.Early), inOnlyOne(old.Baked, r.Baked),

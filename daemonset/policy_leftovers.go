@@ -23,7 +23,7 @@ func (c *cluster) addPull(obj *corev1.Pod) bool {
 		return false
 	}
 	c.leftovers.pulls.add(obj)
-	c.markNodeOf(obj)
+	c.markNamed(obj.Spec.NodeName)
 	return true
 }
 
@@ -35,16 +35,9 @@ func (c *cluster) addRequest(obj *corev1.Pod) {
 
 func (c *cluster) removeLeftover(obj *corev1.Pod) {
 	if c.leftovers.pulls.remove(obj) {
-		c.markNodeOf(obj)
+		c.markNamed(obj.Spec.NodeName)
 	}
 	c.leftovers.requests.remove(obj)
-}
-
-// markNodeOf marks the node of a pull pod.
-func (c *cluster) markNodeOf(pull *corev1.Pod) {
-	if n := c.index[pull.Spec.NodeName]; n != nil {
-		c.markChanged(n)
-	}
 }
 
 // planLeftovers withdraws the requests and deletes the pull pods that no update needs. It changes nothing while the policy is

@@ -119,9 +119,7 @@ func (c *cluster) setOthers(name string, pods []*corev1.Pod) {
 	if len(pods) == 0 {
 		delete(c.others, name)
 	}
-	if n := c.index[name]; n != nil {
-		c.markChanged(n)
-	}
+	c.markNamed(name)
 }
 
 // occupancy adds up what the other pods use on a node.
