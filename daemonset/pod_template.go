@@ -3,7 +3,6 @@ package daemonset
 import (
 	"cmp"
 	"fmt"
-	"maps"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -44,11 +43,8 @@ func (ds *daemonSet) customize(o Options, node *corev1.Node, template *corev1.Po
 	result := template.DeepCopy()
 	o.CustomizePod(node, result)
 	result = result.DeepCopy() // the function can have added parts of the node
-	merged := map[string]string{}
-	maps.Copy(merged, result.Labels)
-	maps.Copy(merged, template.Labels)
-	result.Labels = merged
-	if !ds.selector.Matches(labels.Set(merged)) {
+	result.Labels = labels.Merge(result.Labels, template.Labels)
+	if !ds.selector.Matches(labels.Set(result.Labels)) {
 		result.Labels = template.Labels
 	}
 	spec := &template.Spec
@@ -128,11 +124,6 @@ func newPodObject(ds Ref, owner metav1.OwnerReference, template *corev1.PodTempl
 }
 
 // withLabel returns a copy of the labels with one more label.
-func withLabel(labels map[string]string, key, value string) map[string]string {
-	labels = maps.Clone(labels)
-	if labels == nil {
-		labels = map[string]string{}
-	}
-	labels[key] = value
-	return labels
+func withLabel(set labels.Set, key, value string) map[string]string {
+	return labels.Merge(set, labels.Set{key: value})
 }
