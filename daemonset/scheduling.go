@@ -220,14 +220,6 @@ type Suspension struct {
 	Codes []placement.Code `json:"codes"` // why the pod does not fit, each code once
 }
 
-func (s Suspension) text() string {
-	codes := make([]string, len(s.Codes))
-	for i, code := range s.Codes {
-		codes[i] = string(code)
-	}
-	return strings.Join(codes, " ")
-}
-
 // suspensionCodes returns why a node is suspended, or nil.
 func (e *evaluator) suspensionCodes(n *node) []placement.Code {
 	if e.options.Scheduling == nil || n.obj == nil || slices.ContainsFunc(n.pods, func(p pod) bool { return p.state == Live }) {
