@@ -96,7 +96,7 @@ func (a *attempt) oldestPod() *pod {
 	}
 	var oldest *pod
 	allUpdated := true
-	for p := range a.allPods() {
+	for p := range a.allPods {
 		allUpdated = allUpdated && p.updated
 		if oldest == nil || cmp.Or(
 			rollout.UpdatedAt(p.obj).Compare(rollout.UpdatedAt(oldest.obj)),
