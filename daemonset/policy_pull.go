@@ -127,15 +127,11 @@ func (a *attempt) hasPulled(outdated *corev1.Pod) bool {
 func (a *attempt) keepsPull(plan *Plan, pull *corev1.Pod) bool {
 	state, retry := rollout.PullStateOf(pull), pull.CreationTimestamp.Add(pulls.Retry)
 	switch end := pull.CreationTimestamp.Add(a.deadline()); {
-	case a.pullOn(a.index[pull.Spec.NodeName]) != pull:
-		return false
-	case state == rollout.PullRejected && retry.After(a.now):
-		plan.NextChange = kube.Earlier(plan.NextChange, planTime(retry))
-	case state == rollout.PullRejected:
+	case a.pullOn(a.index[pull.Spec.NodeName]) != pull, state == rollout.PullRejected && !retry.After(a.now):
 		return false
 	case state == rollout.PullRunning && a.undoes() && end.After(a.now):
 		plan.NextChange = kube.Earlier(plan.NextChange, planTime(end))
-	case state == rollout.PullRunning && a.notesDelays() && retry.After(a.now):
+	case state == rollout.PullRejected, state == rollout.PullRunning && a.notesDelays() && retry.After(a.now):
 		plan.NextChange = kube.Earlier(plan.NextChange, planTime(retry))
 	}
 	return true
