@@ -138,5 +138,6 @@ func (s *Situation) undo(when string) Step {
 
 // annotate returns the command that sets an annotation of the owner of the pods.
 func (s *Situation) annotate(key, value string) string {
-	return fmt.Sprintf("kubectl annotate --overwrite --field-manager=%s %s %s=%s", deploytool.FieldManager, s.target(), key, value)
+	return fmt.Sprintf("kubectl annotate --overwrite --field-manager=%s --namespace %s %s/%s %s=%s",
+		deploytool.FieldManager, plain.ShellArg(s.Owner.Namespace), strings.ToLower(s.Kind), plain.ShellArg(s.Owner.Name), key, value)
 }
