@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -97,7 +96,7 @@ func (a *attempt) deadline() time.Duration {
 // hasRefusedPull reports whether a pull pod of an undo has not appeared. The other nodes then need none.
 func (a *attempt) hasRefusedPull() bool {
 	r := &a.state.Record
-	return a.undoes() && (r.SkipPulls || slices.ContainsFunc(slices.Sorted(maps.Keys(r.PullWaits)), func(name string) bool {
+	return a.undoes() && (r.SkipPulls || slices.ContainsFunc(listedNodes(r.PullWaits), func(name string) bool {
 		n := a.index[name]
 		return n != nil && n.hasOutdatedPod() && a.pullOn(n) == nil && !a.now.Before(r.PullWaits[name].Since.Add(pullCreateTimeout))
 	}))

@@ -22,7 +22,7 @@ func (a *attempt) hasPullsLeft() bool { return a.prePulls() && a.outdated > 0 }
 func (a *attempt) nextPullWaits(plan *Plan, lastAwaited time.Time) (map[string]rollout.PullWait, time.Time) {
 	before, interval := a.state.Record.PullWaits, a.deadline()
 	waits := map[string]rollout.PullWait{}
-	for _, name := range slices.Sorted(maps.Keys(before)) {
+	for _, name := range listedNodes(before) {
 		if a.stillLacksPull(plan, name) {
 			waits[name] = before[name]
 		}
@@ -39,6 +39,14 @@ func (a *attempt) nextPullWaits(plan *Plan, lastAwaited time.Time) (map[string]r
 		}
 	}
 	return waits, lastAwaited
+}
+
+// listedNodes allocates nothing for the usual empty list.
+func listedNodes(waits map[string]rollout.PullWait) []string {
+	if len(waits) == 0 {
+		return nil
+	}
+	return slices.Sorted(maps.Keys(waits))
 }
 
 // stillLacksPull reports whether the kubelet of a node has admitted no pull pod, and the update continues to try.
@@ -99,6 +107,9 @@ func rejectionOf(pull *corev1.Pod) string {
 
 // currentPulls returns the pull pods for the outdated pods, in order of node.
 func (a *attempt) currentPulls() []*corev1.Pod {
+	if len(a.leftovers.pulls) == 0 {
+		return nil
+	}
 	all := slices.SortedFunc(maps.Values(a.leftovers.pulls), func(x, y *corev1.Pod) int { return cmp.Compare(x.Spec.NodeName, y.Spec.NodeName) })
 	return slices.DeleteFunc(all, func(pull *corev1.Pod) bool { return a.pullOn(a.index[pull.Spec.NodeName]) != pull })
 }
@@ -113,7 +124,7 @@ func (a *attempt) pullToReport(r *rollout.Record, needHelp []rollout.NodeGroup) 
 			return a.describePull(r, pull.Spec.NodeName)
 		}
 	}
-	for _, name := range slices.Sorted(maps.Keys(r.PullWaits)) {
+	for _, name := range listedNodes(r.PullWaits) {
 		if r.PullWaits[name].Rejection != "" {
 			return a.describePull(r, name)
 		}
