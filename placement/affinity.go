@@ -3,7 +3,6 @@ package placement
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"strconv"
 
 	corev1 "k8s.io/api/core/v1"
@@ -165,16 +164,28 @@ func validateField(source *corev1.NodeSelectorRequirement) error {
 // order of the template. It returns nil if all of them are valid. If there are more than ten, the
 // last error contains the number of the others.
 func (m *Matcher) Err() error {
-	invalid := slices.DeleteFunc(slices.Concat(m.affinity...), func(r requirement) bool { return r.code != InvalidNodeAffinity })
+	var invalid limitedFindings
+	for _, term := range m.affinity {
+		for i := range term {
+			if r := &term[i]; r.code == InvalidNodeAffinity {
+				invalid.add(func() Finding { return Finding{Field: r.field(), Detail: r.problem} })
+			}
+		}
+	}
 	var errs []error
-	for _, f := range mismatches(termsField, [][]requirement{invalid}, &corev1.Node{}) { // they match no node
+	for _, f := range invalid.withNumber(termsField) {
 		errs = append(errs, errors.New("placement: "+f.Field+" "+f.Detail))
 	}
 	return errors.Join(errs...)
 }
 
 func (m *Matcher) matchesAffinity(node *corev1.Node) bool {
-	return m.affinity == nil || slices.ContainsFunc(m.affinity, func(term []requirement) bool { return matchesAll(term, node) })
+	for _, term := range m.affinity {
+		if matchesAll(term, node) {
+			return true
+		}
+	}
+	return m.affinity == nil
 }
 
 func matchesAll(requirements []requirement, node *corev1.Node) bool {
@@ -198,27 +209,18 @@ func (r *requirement) matches(node *corev1.Node) bool {
 	return node.Name == "" || (node.Name == r.source.Values[0]) == (r.source.Operator == corev1.NodeSelectorOpIn)
 }
 
-// mismatches returns a finding for each of the first ten requirements that node does not match. One more finding counts the
-// others, and has the field, which is the path of all requirements. A user can create a template with thousands of
-// requirements, and a plan has findings for every node.
+// mismatches returns a finding for each requirement that node does not match. The field is the path of
+// all these requirements.
 func mismatches(field string, terms [][]requirement, node *corev1.Node) []Finding {
-	var findings []Finding
-	more := 0
+	var list limitedFindings
 	for _, term := range terms {
 		for i := range term {
-			switch r := &term[i]; {
-			case r.matches(node):
-			case len(findings) < text.MaxFindings:
-				findings = append(findings, Finding{Code: r.code, Field: r.field(), Detail: r.detail(node)})
-			default:
-				more++
+			if r := &term[i]; !r.matches(node) {
+				list.add(func() Finding { return Finding{Code: r.code, Field: r.field(), Detail: r.detail(node)} })
 			}
 		}
 	}
-	if more > 0 {
-		return append(findings, Finding{Code: findings[0].Code, Field: field, Detail: text.More(more)})
-	}
-	return findings
+	return list.withNumber(field)
 }
 
 func labelText(node *corev1.Node, key string) string {

@@ -4,6 +4,8 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/daemonplan/daemonplan/placement/internal/text"
 )
 
 // Result says whether a pod can run on a node, and what prevents it. It shares no memory with the
@@ -164,4 +166,28 @@ func (c Code) Decision() Decision {
 		return Keep
 	}
 	return Exclude
+}
+
+// limitedFindings contains the first ten findings, and counts the others. A user can create a template
+// with thousands of requirements, and a plan has findings for every node.
+type limitedFindings struct {
+	list []Finding
+	more int
+}
+
+// add adds the finding that describe returns, or counts it.
+func (l *limitedFindings) add(describe func() Finding) {
+	if len(l.list) < text.MaxFindings {
+		l.list = append(l.list, describe())
+	} else {
+		l.more++
+	}
+}
+
+// withNumber returns the list. If there are more findings, one more contains their number.
+func (l *limitedFindings) withNumber(field string) []Finding {
+	if l.more > 0 {
+		return append(l.list, Finding{Code: l.list[0].Code, Field: field, Detail: text.More(l.more)})
+	}
+	return l.list
 }

@@ -145,7 +145,10 @@ func (c *Cluster) nextChange(pod *corev1.Pod) podChange {
 	}
 	node := c.nodes.objects.get(types.NamespacedName{Name: nodeName})
 	if node == nil {
-		return podChange{at: kube.Later(since, c.deletedNodes[nodeName]).Add(lostNodeTime), apply: c.deleteLostPod}
+		if deleted := c.deletedNodes[nodeName]; deleted.After(since) {
+			since = deleted
+		}
+		return podChange{at: since.Add(lostNodeTime), apply: c.deleteLostPod}
 	}
 	if phaseOf(pod) < podFinished && !tolerates(pod, node, corev1.TaintEffectNoExecute) {
 		return podChange{at: since, apply: func(pod *corev1.Pod) { c.pods.end(pod, metav1.DeleteOptions{}) }}

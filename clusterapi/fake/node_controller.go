@@ -1,8 +1,6 @@
 package fake
 
 import (
-	"cmp"
-
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/types"
@@ -60,6 +58,13 @@ func (c *Cluster) updateNode(node *corev1.Node) {
 
 // showHealth updates the Ready condition and the taints of a node.
 func (c *Cluster) showHealth(node *corev1.Node) {
-	statuses := map[Health]corev1.ConditionStatus{NotReady: corev1.ConditionFalse, Unreachable: corev1.ConditionUnknown}
-	lifecycle.SetReady(node, cmp.Or(statuses[c.nodeHealth[node.Name]], corev1.ConditionTrue), c.timestamp())
+	status := corev1.ConditionTrue
+	switch c.nodeHealth[node.Name] {
+	case Healthy:
+	case NotReady:
+		status = corev1.ConditionFalse
+	case Unreachable:
+		status = corev1.ConditionUnknown
+	}
+	lifecycle.SetReady(node, status, c.timestamp())
 }

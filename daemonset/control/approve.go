@@ -17,8 +17,11 @@ import (
 // It can also be the hash in [daemonset.Rollout.Approval], which never approves in advance.
 func Approve(s daemonset.Snapshot, expected string) (Change, error) {
 	plan, err := planOf(s)
+	if err != nil {
+		return Change{}, err
+	}
 	ds, r := s.Objects.DaemonSet, plan.Rollout
-	if err := cmp.Or(err, checkFollowed(ds), policyError(&plan), checkNotRejected(r)); err != nil {
+	if err := cmp.Or(checkFollowed(ds), policyError(&plan), checkNotRejected(r)); err != nil {
 		return Change{}, err
 	}
 	attempt := fmt.Sprintf("%s/%d", plan.Revision.Hash, plan.Revision.Number)

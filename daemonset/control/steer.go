@@ -2,7 +2,6 @@ package control
 
 import (
 	"bytes"
-	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -44,7 +43,10 @@ func Steer(s daemonset.Snapshot, text []byte) (Change, error) {
 		after.Objects.DaemonSet.Spec.UpdateStrategy.Type = appsv1.OnDeleteDaemonSetStrategyType
 	}
 	plan, err := planOf(after)
-	if err := cmp.Or(err, policyError(&plan)); err != nil {
+	if err == nil {
+		err = policyError(&plan)
+	}
+	if err != nil {
 		return Change{}, err
 	}
 	c.warnAboutPolicy(specOf(after.Objects.DaemonSet), &plan)

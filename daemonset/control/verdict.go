@@ -28,8 +28,11 @@ type PodPatch struct {
 // pods that await a verdict, or else to all updated pods.
 func Verdict(s daemonset.Snapshot, passed bool, expected string) (Change, error) { //nolint:revive // passed is the verdict
 	plan, err := planOf(s)
+	if err != nil {
+		return Change{}, err
+	}
 	ds, attempt := s.Objects.DaemonSet, fmt.Sprintf("%s/%d", plan.Revision.Hash, plan.Revision.Number)
-	switch err := cmp.Or(err, checkFollowed(ds), policyError(&plan), checkNotRejected(plan.Rollout)); {
+	switch err := cmp.Or(checkFollowed(ds), policyError(&plan), checkNotRejected(plan.Rollout)); {
 	case err != nil:
 		return Change{}, err
 	case cmp.Or(expected, attempt) != attempt:

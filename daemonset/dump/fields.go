@@ -113,7 +113,7 @@ func (u unknown) describe(root reflect.Type) string {
 	}
 	places := slices.DeleteFunc(placesOf(u.name, root, ""), func(place string) bool { return !isMisplaced(u.path, place) })
 	anyContainer := strings.NewReplacer("initContainers", "containers", "ephemeralContainers", "containers").Replace
-	if len(slices.Compact(inspect.Texts(places, anyContainer))) == 1 {
+	if distinct := slices.Compact(inspect.Texts(places, anyContainer)); len(distinct) == 1 {
 		nearest := slices.MinFunc(places, func(a, b string) int { return editDistance(u.path, a) - editDistance(u.path, b) })
 		return text + "it belongs at " + nearest + newer
 	}

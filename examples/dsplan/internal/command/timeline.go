@@ -18,17 +18,26 @@ const (
 
 // symbol returns the character for a state, and its meaning.
 func symbol(s simulate.State) (character, meaning string) {
-	entry := map[simulate.State]struct{ character, meaning string }{
-		simulate.Updated:  {"#", "updated"},
-		simulate.Starting: {"~", "starting"},
-		simulate.Surging:  {"%", "outdated, a new one starting"},
-		simulate.Outdated: {".", "outdated"},
-		simulate.Unready:  {"!", "outdated, not available"},
-		simulate.Stopping: {"-", "stopping"},
-		simulate.Broken:   {"x", "failed"},
-		simulate.Missing:  {"_", "no pod"},
-	}[s]
-	return cmp.Or(entry.character, " "), entry.meaning
+	switch s {
+	case simulate.Updated:
+		return "#", "updated"
+	case simulate.Starting:
+		return "~", "starting"
+	case simulate.Surging:
+		return "%", "outdated, a new one starting"
+	case simulate.Outdated:
+		return ".", "outdated"
+	case simulate.Unready:
+		return "!", "outdated, not available"
+	case simulate.Stopping:
+		return "-", "stopping"
+	case simulate.Broken:
+		return "x", "failed"
+	case simulate.Missing:
+		return "_", "no pod"
+	case simulate.Idle:
+	}
+	return " ", ""
 }
 
 // timeline returns a table with the states of the nodes over time.

@@ -34,10 +34,16 @@ func Write(w io.Writer, results []simulate.Result) error {
 	}
 	parts := []string{"{{title}}", html.EscapeString(strings.Join(names, ", ")), "{{data}}", string(encoded)}
 	for _, name := range []string{"style.css", "data.js", "chart.js", "grid.js", "page.js"} {
-		content, _ := files.ReadFile(name) // cannot fail for an embedded file
+		content, err := files.ReadFile(name)
+		if err != nil {
+			return err
+		}
 		parts = append(parts, "{{"+name+"}}", string(content))
 	}
-	page, _ := files.ReadFile("page.html")
+	page, err := files.ReadFile("page.html")
+	if err != nil {
+		return err
+	}
 	_, err = strings.NewReplacer(parts...).WriteString(w, string(page))
 	return err
 }
