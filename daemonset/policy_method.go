@@ -23,7 +23,7 @@ func (ds *daemonSet) checkMethod(m rollout.Method) error {
 	case m == rollout.Method{}:
 	case ds.surge:
 		return errors.New(field + ": does not work with maxSurge; remove the field, or set maxSurge to 0")
-	case method.SelectsBy(&ds.obj.Spec.Template.Spec, m.Gate):
+	case m.Gate != "" && method.SelectsBy(&ds.obj.Spec.Template.Spec, m.Gate):
 		return errors.New("gate: must not be a key of the nodeSelector or the node affinity, because its value changes")
 	case field != "gate" && ds.selector.Matches(labels.Set{PullLabel: string(ds.ref.UID)}):
 		return fmt.Errorf("%s: does not work with this spec.selector, which would match the pull pods", field)

@@ -20,15 +20,20 @@ func areEnough(witnesses, nodes int) bool { return witnesses > 0 && 10*witnesses
 // seesOutages reports whether an outage can change a result.
 func (s *observed) seesOutages() bool { return s.tolerates() || s.attempt.Rules.MaxFailed != nil }
 
-// sharesOutage reports whether an outage can explain any problem of the node. A node that is down must have gone down in one.
-// On a working node, that holds for an updated pod while old pods witness an outage. A pod that has never run has another symptom.
+// sharesOutage reports whether the node went down in an outage, or its updated pod is unwell while Record.Disturbed is set.
 func (s *observed) sharesOutage() bool {
 	if s.outage == nil {
-		return !s.attempt.Record.Disturbed.IsZero() && s.works() && s.updated != nil && hasRun(s.updated.Object)
+		return s.isEvaluatedLater() && !s.wasSick() && s.isUnwell(s.updated)
 	}
 	return slices.ContainsFunc(s.attempt.Record.Outages, func(at time.Time) bool {
 		return s.outage.LastTransitionTime.Sub(at).Abs() <= outageSpread
 	})
+}
+
+// isEvaluatedLater reports whether the updated pod of a working node cannot fail now, because old pods witness an outage.
+// A pod that has never run has another symptom.
+func (s *observed) isEvaluatedLater() bool {
+	return !s.attempt.Record.Disturbed.IsZero() && s.works() && s.updated != nil && hasRun(s.updated.Object)
 }
 
 // isUnwell reports whether a pod is not ready after its start, or has restarted and was not ready within the last deadline.

@@ -9,7 +9,6 @@ import (
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/status"
 	"github.com/daemonplan/daemonplan/rollout"
 )
@@ -24,12 +23,6 @@ func (l *timeline) restart(nodes ...string) {
 	}
 	l.sync()
 	l.run(10 * time.Second)
-}
-
-func (l *timeline) snapshotNow() daemonset.Snapshot {
-	s := l.planner.Snapshot()
-	s.Now = l.now
-	return s
 }
 
 func TestUpdateWaitsWhileOldPodsFailToo(t *testing.T) {

@@ -180,7 +180,7 @@ func TestOneNodeWithoutImagesIsLeftOutOfSmallCluster(t *testing.T) {
 			l.release("v2")
 			l.run(40 * time.Minute)
 			l.requireUnattended("Tolerated=n02")
-			require.Equal(t, []string{"n02"}, l.daemonNodes("v1"))
+			require.Equal(t, []string{"n02"}, l.nodesWith("v1"))
 		})
 	}
 }

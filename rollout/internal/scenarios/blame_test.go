@@ -18,17 +18,6 @@ import (
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
 
-// statusOn gives the pods of v2 on one node a status for some time. All other pods are ready.
-func (l *timeline) statusOn(node, status string, d time.Duration) {
-	end := l.now.Add(d)
-	l.status = func(p *corev1.Pod) string {
-		if p.Spec.NodeName == node && p.Spec.Containers[0].Image == "v2" && !l.now.After(end) {
-			return status
-		}
-		return "ready"
-	}
-}
-
 func TestPodThatCannotStartGetsOneMinute(t *testing.T) {
 	for _, method := range []string{"", ", inPlace: true"} {
 		for lasts, fails := range map[time.Duration]bool{50 * time.Second: false, 80 * time.Second: true} {

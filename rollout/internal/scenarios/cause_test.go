@@ -46,7 +46,7 @@ func TestRejectionNamesItsCause(t *testing.T) {
 	} {
 		t.Run(tt.want, func(t *testing.T) {
 			l := newTimeline(t, 3, 1, careful+", keepSpec: true")
-			l.insists = true
+			l.keepsRejected = true
 			l.release("v2")
 			l.run(6 * time.Minute)
 			tt.give(l)

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/intstr"
@@ -173,4 +174,15 @@ func TestAnnotationApprovesPolicyInGo(t *testing.T) {
 			assert.Contains(t, with(strings.Repeat("a", 17<<10)).Rollout.Message, "remove old approvals", way)
 		}
 	}
+}
+
+func TestEmptyKeyOfAnAffinityIsNoGate(t *testing.T) {
+	s := updateOfThree(0)
+	term := corev1.NodeSelectorTerm{MatchExpressions: []corev1.NodeSelectorRequirement{{Operator: corev1.NodeSelectorOpExists}}}
+	s.Objects.DaemonSet.Spec.Template.Spec.Affinity = &corev1.Affinity{NodeAffinity: &corev1.NodeAffinity{
+		RequiredDuringSchedulingIgnoredDuringExecution: &corev1.NodeSelector{NodeSelectorTerms: []corev1.NodeSelectorTerm{term}},
+	}}
+	plan, err := daemonset.Compute(s, daemonset.Options{Policy: policy.ForAll(policy.PrePull())})
+	require.NoError(t, err)
+	require.NotEqual(t, rollout.Phase(daemonset.InvalidPolicy), plan.Rollout.Phase)
 }

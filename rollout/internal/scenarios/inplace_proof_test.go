@@ -76,7 +76,7 @@ func TestSidecarIsPatchedOnlyIfItsKubeletRestartsIt(t *testing.T) {
 			node := l.planner.Node("a").DeepCopy()
 			node.Status.NodeInfo.KubeletVersion = tt.kubelet
 			l.planner.PutNode(node)
-			l.change("pull a", l.start)
+			l.changePodOn("pull a", l.startContainers)
 			l.expect(tt.want)
 		})
 	}
@@ -85,12 +85,12 @@ func TestSidecarIsPatchedOnlyIfItsKubeletRestartsIt(t *testing.T) {
 // An API server before Kubernetes v1.33 gives pods no generation. After an upgrade, the first patch raises it to 1.
 func TestPatchOfPodWithoutGenerationUsesTheBudget(t *testing.T) {
 	l := withSidecars(t, "inPlace: true")
-	l.change("a", func(p *corev1.Pod) { p.Generation = 0 })
+	l.changePodOn("a", func(p *corev1.Pod) { p.Generation = 0 })
 	l.release("agent:2")
 	l.patchFirst()
 	require.EqualValues(t, 1, l.pod("a").Generation)
 	l.expect("")
-	l.change("a", l.start)
+	l.changePodOn("a", l.startContainers)
 	l.expect("pull b")
 }
 
@@ -106,17 +106,17 @@ func TestNewContainerIDNeedsTheNewImage(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			l := withSidecars(t, "inPlace: true")
-			l.change("a", func(p *corev1.Pod) { p.Status.ContainerStatuses[0].ImageID = old })
+			l.changePodOn("a", func(p *corev1.Pod) { p.Status.ContainerStatuses[0].ImageID = old })
 			l.release("agent:2")
 			l.expect("pull a")
-			l.change("pull a", func(p *corev1.Pod) {
-				l.start(p)
+			l.changePodOn("pull a", func(p *corev1.Pod) {
+				l.startContainers(p)
 				agent := &p.Status.ContainerStatuses[1]
 				agent.ImageID, agent.State = tt.pulled, corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "CreateContainerError"}}
 			})
 			l.expect("patch a")
 			l.expect("delete pull a")
-			l.change("a", func(p *corev1.Pod) { l.start(p); p.Status.ContainerStatuses[0].ImageID = tt.runs })
+			l.changePodOn("a", func(p *corev1.Pod) { l.startContainers(p); p.Status.ContainerStatuses[0].ImageID = tt.runs })
 			l.expect(tt.want)
 		})
 	}
@@ -126,10 +126,10 @@ func TestPatchWithoutImageIDsEndsWithNewContainerID(t *testing.T) {
 	l := withSidecars(t, "inPlace: true")
 	l.release("agent:2")
 	l.patchFirst()
-	l.change("a", func(p *corev1.Pod) {
+	l.changePodOn("a", func(p *corev1.Pod) {
 		p.Annotations[rollout.PatchAnnotation] = `{"time":"2026-03-10T13:00:04Z","containers":[{"name":"agent","id":"agentagent:1","restarts":5}]}`
 	})
 	l.expect("")
-	l.change("a", l.start)
+	l.changePodOn("a", l.startContainers)
 	l.expect("pull b")
 }

@@ -17,7 +17,9 @@ func TestMethodReasonsToReplace(t *testing.T) {
 	template := func(change func(*podTemplate)) func(*timeline) {
 		return func(l *timeline) { l.edit(func(ds *appsv1.DaemonSet) { change(&ds.Spec.Template) }) }
 	}
-	pod := func(change func(*corev1.Pod)) func(*timeline) { return func(l *timeline) { l.change("a", change) } }
+	pod := func(change func(*corev1.Pod)) func(*timeline) {
+		return func(l *timeline) { l.changePodOn("a", change) }
+	}
 	relabel := template(func(p *podTemplate) { p.Labels["v"] = "2" })
 	reads := func(p *podTemplate) {
 		p.Spec.Containers[1].Env = []corev1.EnvVar{{Name: "V", ValueFrom: &corev1.EnvVarSource{FieldRef: &corev1.ObjectFieldSelector{FieldPath: "metadata.labels['v']"}}}}
@@ -59,17 +61,17 @@ func TestMethodReasonsToReplace(t *testing.T) {
 }
 
 func (l *timeline) patchFirst() {
-	l.change("a", func(p *corev1.Pod) { p.Status.ContainerStatuses[0].RestartCount = 5 })
+	l.changePodOn("a", func(p *corev1.Pod) { p.Status.ContainerStatuses[0].RestartCount = 5 })
 	l.expect("pull a")
-	l.change("pull a", l.start)
+	l.changePodOn("pull a", l.startContainers)
 	l.expect("patch a")
 	l.expect("delete pull a")
 }
 
 func TestMethodPatch(t *testing.T) {
 	l := withSidecars(t, "inPlace: true", func(p *podTemplate) { p.Labels["old"] = "1" })
-	l.verdict("a", rollout.PassedLabel)
-	l.change("a", func(p *corev1.Pod) { p.Labels["foreign"] = "1" })
+	l.giveVerdict("a", rollout.PassedLabel)
+	l.changePodOn("a", func(p *corev1.Pod) { p.Labels["foreign"] = "1" })
 	want := l.pod("a").Spec.DeepCopy()
 	want.Containers[0].Image, want.InitContainers[1].Image = "agent:2", "tool:2"
 	l.release("agent:2")
@@ -79,9 +81,9 @@ func TestMethodPatch(t *testing.T) {
 	l.patchFirst()
 	require.Equal(t, *want, l.pod("a").Spec)
 	require.Equal(t, map[string]string{"app": "agent", "new": "1", "foreign": "1", "controller-revision-hash": l.plan.Revision.Hash}, l.pod("a").Labels)
-	l.change("a", func(p *corev1.Pod) { p.Status.ContainerStatuses = l.running(p.Spec.Containers) })
+	l.changePodOn("a", func(p *corev1.Pod) { p.Status.ContainerStatuses = l.running(p.Spec.Containers) })
 	l.expect("") // the sidecar still has its old ID
-	l.change("a", l.start)
+	l.changePodOn("a", l.startContainers)
 	l.expect("pull b")
 }
 
@@ -89,13 +91,13 @@ func TestMethodAfterPatch(t *testing.T) {
 	const failures = "inPlace: true, maxFailed: {pods: 1, deadline: 5m}"
 	restarts := func(n int32, writes string, phase rollout.Phase) func(*timeline) {
 		return func(l *timeline) {
-			l.change("a", func(p *corev1.Pod) { l.start(p); p.Status.ContainerStatuses[0].RestartCount = n })
+			l.changePodOn("a", func(p *corev1.Pod) { l.startContainers(p); p.Status.ContainerStatuses[0].RestartCount = n })
 			l.expectPhase(writes, phase)
 		}
 	}
 	waitsAMinute := func(l *timeline) {
 		l.now = l.now.Add(2 * time.Minute)
-		l.change("a", l.start)
+		l.changePodOn("a", l.startContainers)
 		l.now = l.now.Add(58 * time.Second)
 		l.expect("")
 		l.now = l.now.Add(time.Second)
@@ -103,9 +105,9 @@ func TestMethodAfterPatch(t *testing.T) {
 	runMethodCases(t, failures, (*timeline).patchFirst, []methodCase{
 		{"the old container looks ready", func(l *timeline) { require.EqualValues(l.t, 3, l.plan.Status.NumberAvailable) }, ""},
 		{"a removed policy", func(l *timeline) { l.setPolicy("") }, ""},
-		{"a new ID with the same digest", func(l *timeline) { l.change("a", l.start) }, "pull b"},
+		{"a new ID with the same digest", func(l *timeline) { l.changePodOn("a", l.startContainers) }, "pull b"},
 		{"not ready", func(l *timeline) {
-			l.change("a", func(p *corev1.Pod) { l.start(p); p.Status.ContainerStatuses[0].Ready = false })
+			l.changePodOn("a", func(p *corev1.Pod) { l.startContainers(p); p.Status.ContainerStatuses[0].Ready = false })
 		}, ""},
 		{"an undo", func(l *timeline) { l.release("agent:1") }, "delete a"},
 		{"the deadline", func(l *timeline) {

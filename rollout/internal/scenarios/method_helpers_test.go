@@ -48,9 +48,9 @@ func (l *timeline) expect(writes string) {
 		l.removePod(d.Pod.Name)
 	}
 	for _, c := range l.plan.Creates {
-		l.change(c.Node, func(p *corev1.Pod) {
+		l.changePodOn(c.Node, func(p *corev1.Pod) {
 			p.Status.Phase = corev1.PodRunning
-			l.start(p)
+			l.startContainers(p)
 			l.setReady(p, corev1.ConditionTrue)
 		})
 	}
@@ -75,7 +75,7 @@ func (l *timeline) pod(name string) *corev1.Pod {
 	return nil
 }
 
-func (l *timeline) change(pod string, change func(*corev1.Pod)) { l.changePod(l.pod(pod), change) }
+func (l *timeline) changePodOn(pod string, change func(*corev1.Pod)) { l.changePod(l.pod(pod), change) }
 
 func (l *timeline) running(containers []corev1.Container) (list []corev1.ContainerStatus) {
 	for _, c := range containers {
@@ -87,8 +87,8 @@ func (l *timeline) running(containers []corev1.Container) (list []corev1.Contain
 	return list
 }
 
-// start runs the images of the spec, and does not change the Ready condition.
-func (l *timeline) start(p *corev1.Pod) {
+// startContainers runs the images of the spec, and does not change the Ready condition.
+func (l *timeline) startContainers(p *corev1.Pod) {
 	p.Status.InitContainerStatuses, p.Status.ContainerStatuses = l.running(p.Spec.InitContainers), l.running(p.Spec.Containers)
 }
 
@@ -96,12 +96,12 @@ func crashPod(p *corev1.Pod) {
 	p.Status.Conditions[0].Status, p.Status.ContainerStatuses[0].RestartCount = corev1.ConditionFalse, 9
 }
 
-func (l *timeline) open(node string) {
+func (l *timeline) openGate(node string) {
 	l.label(node, "drained", l.pod(node).Labels[rollout.RequestLabel])
 }
 
-func (l *timeline) verdict(node, label string) {
-	l.change(node, func(p *corev1.Pod) { p.Labels[label] = l.plan.Revision.Hash })
+func (l *timeline) giveVerdict(node, label string) {
+	l.changePodOn(node, func(p *corev1.Pod) { p.Labels[label] = l.plan.Revision.Hash })
 }
 
 // methodCase is something that happens, and the writes of the next plan.

@@ -16,27 +16,27 @@ import (
 func TestMethodAnalysis(t *testing.T) {
 	runMethodCases(t, "steps: [1, 26%], analysis: external", func(l *timeline) { l.expect("delete a"); l.expect("create a") }, []methodCase{
 		{"no verdict", func(l *timeline) { l.now = l.now.Add(99 * time.Hour); l.expectPhase("", "AwaitingAnalysis") }, ""},
-		{"another hash", func(l *timeline) { l.change("a", func(p *corev1.Pod) { p.Labels[rollout.PassedLabel] = "true" }) }, ""},
-		{"an outdated pod", func(l *timeline) { l.verdict("b", rollout.PassedLabel) }, ""},
+		{"another hash", func(l *timeline) { l.changePodOn("a", func(p *corev1.Pod) { p.Labels[rollout.PassedLabel] = "true" }) }, ""},
+		{"an outdated pod", func(l *timeline) { l.giveVerdict("b", rollout.PassedLabel) }, ""},
 		{"failed wins until it is removed", func(l *timeline) {
-			l.verdict("a", rollout.PassedLabel)
-			l.verdict("a", rollout.FailedLabel)
+			l.giveVerdict("a", rollout.PassedLabel)
+			l.giveVerdict("a", rollout.FailedLabel)
 			l.expectPhase("", "AnalysisFailed")
 			l.expectPhase("", "AnalysisFailed")
-			l.change("a", func(p *corev1.Pod) { delete(p.Labels, rollout.FailedLabel) })
+			l.changePodOn("a", func(p *corev1.Pod) { delete(p.Labels, rollout.FailedLabel) })
 		}, "delete b"},
 		{"each step needs verdicts, and rounds up", func(l *timeline) {
-			l.verdict("a", rollout.PassedLabel)
+			l.giveVerdict("a", rollout.PassedLabel)
 			l.expect("delete b")
 			l.expect("create b")
 			l.expectPhase("", "AwaitingAnalysis")
-			l.verdict("b", rollout.PassedLabel)
+			l.giveVerdict("b", rollout.PassedLabel)
 			l.expect("delete c")
 			l.expect("create c")
 		}, "delete d"},
 		{"the next revision after a failure", func(l *timeline) {
 			l.setPolicy("steps: [1], analysis: external, maxFailed: {pods: 1, deadline: 5m}")
-			l.verdict("a", rollout.FailedLabel)
+			l.giveVerdict("a", rollout.FailedLabel)
 			l.expectPhase("", "TooManyFailed")
 			l.release("agent:3")
 		}, "delete a"},
@@ -54,7 +54,7 @@ func TestMethodGate(t *testing.T) {
 		{"no timeout", func(l *timeline) { l.now = l.now.Add(99 * time.Hour) }, ""},
 		{"working", func(l *timeline) { l.label("a", "drained", "working") }, ""},
 		{"held until the label goes", func(l *timeline) {
-			l.open("a")
+			l.openGate("a")
 			l.expect("delete a")
 			l.expect("create a")
 			l.expect("")
@@ -62,17 +62,17 @@ func TestMethodGate(t *testing.T) {
 			require.EqualValues(l.t, 4, l.plan.Status.NumberAvailable)
 			l.unlabel("a", "drained")
 		}, "request b"},
-		{"a pause", func(l *timeline) { l.open("a"); l.setPolicy("gate: drained, paused: true") }, "delete a"},
+		{"a pause", func(l *timeline) { l.openGate("a"); l.setPolicy("gate: drained, paused: true") }, "delete a"},
 		{"a pause with keepStable", func(l *timeline) {
-			l.open("a")
+			l.openGate("a")
 			l.setPolicy("gate: drained, paused: true, keepStable: true")
 			l.expect("delete a")
 			l.expect("create a")
 			require.Equal(l.t, "agent:2", l.pod("a").Spec.Containers[0].Image)
 		}, ""},
 		{"another pod breaks", func(l *timeline) {
-			l.open("a")
-			l.change("c", crashPod)
+			l.openGate("a")
+			l.changePodOn("c", crashPod)
 			l.expect("withdraw a")
 			l.expect("")
 			l.unlabel("a", "drained")
@@ -82,19 +82,19 @@ func TestMethodGate(t *testing.T) {
 			l.label("d", "pool", "x")
 			l.edit(func(ds *appsv1.DaemonSet) { ds.Spec.Template.Spec.NodeSelector = map[string]string{"pool": "x"} })
 			l.expect("request a")
-			l.open("a")
+			l.openGate("a")
 			l.expect("delete a")
 		}, ""},
 		{"an undo", func(l *timeline) { l.release("agent:1") }, "withdraw a"},
 		{"a removed gate", func(l *timeline) { l.setPolicy("paused: true") }, "withdraw a"},
-		{"an invalid policy", func(l *timeline) { l.open("a"); l.setPolicy("gaet: drained") }, ""},
-		{"an old answer", func(l *timeline) { l.open("a"); l.release("agent:3"); l.expect("request a") }, ""},
+		{"an invalid policy", func(l *timeline) { l.openGate("a"); l.setPolicy("gaet: drained") }, ""},
+		{"an old answer", func(l *timeline) { l.openGate("a"); l.release("agent:3"); l.expect("request a") }, ""},
 		{"all pods are broken", func(l *timeline) {
 			for node := range l.nodes {
-				l.change(node, crashPod)
+				l.changePodOn(node, crashPod)
 			}
 			l.expect("")
-			l.open("a")
+			l.openGate("a")
 		}, "delete a"},
 	})
 }
@@ -104,13 +104,13 @@ func TestMethodOrder(t *testing.T) {
 	l.release("agent:2")
 	for _, node := range []string{"a", "b", "c", "d"} {
 		l.expect("pull " + node)
-		l.change("pull "+node, l.start)
+		l.changePodOn("pull "+node, l.startContainers)
 		l.expect("request " + node)
 		l.removePod(l.pod("pull " + node).Name) // as a drain does
 		l.expect("")
-		l.open(node)
+		l.openGate(node)
 		l.expect("patch " + node)
-		l.change(node, l.start)
+		l.changePodOn(node, l.startContainers)
 		l.expectPhase("", "Updating")
 		l.unlabel(node, "drained")
 	}
@@ -120,12 +120,12 @@ func TestMethodOrder(t *testing.T) {
 func TestMethodPullsForARecoveredPod(t *testing.T) {
 	l := withSidecars(t, "gate: drained, prePull: true")
 	l.release("agent:2")
-	l.change("a", crashPod)
+	l.changePodOn("a", crashPod)
 	l.expect("request a")
-	l.change("a", func(p *corev1.Pod) { p.Status.Conditions[0].Status = corev1.ConditionTrue })
-	l.open("a")
+	l.changePodOn("a", func(p *corev1.Pod) { p.Status.Conditions[0].Status = corev1.ConditionTrue })
+	l.openGate("a")
 	l.expect("pull a")
-	l.change("pull a", l.start)
+	l.changePodOn("pull a", l.startContainers)
 	l.expect("delete a")
 }
 

@@ -56,7 +56,7 @@ func withNewerField(o *daemonset.Objects) {
 	}
 }
 
-func TestWhoFollowsARejection(t *testing.T) {
+func TestProgramsThatFollowARejection(t *testing.T) {
 	l, bad := halfway(t, "", unchanged)
 	l.order("reject", bad)
 	require.True(t, l.planWith(l.options, withoutPolicy).Rollout.IsRejected())
@@ -99,7 +99,7 @@ func TestControllerLeavesThePullPodsOfSteering(t *testing.T) {
 
 func TestPullPodOfAnotherDaemonSetStays(t *testing.T) {
 	l := duringPull(t)
-	l.change("pull a", func(p *corev1.Pod) { p.Labels[daemonset.PullLabel] = "another-uid" })
+	l.changePodOn("pull a", func(p *corev1.Pod) { p.Labels[daemonset.PullLabel] = "another-uid" })
 	l.release("agent:1")
 	l.expect("")
 }

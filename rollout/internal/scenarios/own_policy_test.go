@@ -167,7 +167,7 @@ func TestProgressThatAPolicySees(t *testing.T) {
 		want   rollout.Progress
 	}{
 		"a working pod":         {rules: limit, want: rollout.Progress{Complete: 1}},
-		"the policy says so":    {rules: limit, terms: rollout.Terms{Failed: true}, want: rollout.Progress{Complete: 1, Failed: 1}},
+		"Terms.Failed":          {rules: limit, terms: rollout.Terms{Failed: true}, want: rollout.Progress{Complete: 1, Failed: 1}},
 		"a crash":               {rules: limit, happen: crashFirst, want: rollout.Progress{Unavailable: 1, Failed: 1}},
 		"a crash without limit": {rules: policy.SkipDown(), happen: crashFirst, want: rollout.Progress{Unavailable: 1}},
 		"a lost node whose pod still looks ready": {rules: limit, want: rollout.Progress{Unavailable: 1}, happen: func(l *timeline) {
@@ -193,7 +193,7 @@ func TestProgressThatAPolicySees(t *testing.T) {
 
 func crashFirst(l *timeline) { l.statusOn("n00", "crash", time.Hour) }
 
-func TestOnlyAPendingNodeWithAnEndBakes(t *testing.T) {
+func TestBakingUntilIsThatOfTheTerms(t *testing.T) {
 	later := time.Date(2026, 3, 12, 0, 0, 0, 0, time.UTC)
 	for _, terms := range []rollout.Terms{{Pending: true}, {Pending: true, Until: later}} {
 		l := withPolicies(t, policy.Canary(1), termsOn("n00", &terms))
@@ -251,5 +251,6 @@ func TestClosedWindowAsksThePolicyWithTheAttempt(t *testing.T) {
 		return rollout.Pace{}
 	}})
 	l.requirePhase(rollout.Phase(rollout.OutsideWindow))
+	require.NotEmpty(t, attempts)
 	require.False(t, slices.Contains(attempts, nil))
 }

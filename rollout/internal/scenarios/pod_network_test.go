@@ -18,7 +18,7 @@ func TestRollbackOfPodNetworkKeepsTheTemplate(t *testing.T) {
 	}
 	l := newTimeline(t, 3, 1, careful)
 	l.crashImages("v2")
-	l.insists = true
+	l.keepsRejected = true
 	l.edit(func(ds *appsv1.DaemonSet) {
 		require.NoError(t, json.Unmarshal([]byte(`{"podNetwork":"Isolated"}`), &ds.Spec.Template.Spec))
 	})

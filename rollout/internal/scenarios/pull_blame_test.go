@@ -3,7 +3,6 @@ package scenarios_test
 import (
 	"encoding/json"
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -21,38 +20,6 @@ const (
 	pullFailed        = rollout.Phase(rollout.PullFailed)
 	resolving         = `failed to pull and unpack image "docker.io/library/v2": failed to resolve reference "docker.io/library/v2": `
 )
-
-func pullDone() corev1.PodStatus {
-	return corev1.PodStatus{Phase: corev1.PodFailed, ContainerStatuses: []corev1.ContainerStatus{{ImageID: "pulled"}}}
-}
-
-func pullError(reason, message string) corev1.PodStatus {
-	waiting := &corev1.ContainerStateWaiting{Reason: reason, Message: message}
-	return corev1.PodStatus{Phase: corev1.PodPending, ContainerStatuses: []corev1.ContainerStatus{{Name: "agent", State: corev1.ContainerState{Waiting: waiting}}}}
-}
-
-func pullRejected(reason string) corev1.PodStatus {
-	return corev1.PodStatus{Phase: corev1.PodFailed, Reason: reason}
-}
-
-// pullsEndIn gives the pull pods of these nodes a status, or those of all nodes.
-func (l *timeline) pullsEndIn(status corev1.PodStatus, nodes ...string) {
-	l.pull = func(p *corev1.Pod) corev1.PodStatus {
-		if len(nodes) == 0 || slices.Contains(nodes, p.Spec.NodeName) {
-			return status
-		}
-		return pullDone()
-	}
-}
-
-// daemonNodes is like nodesWith, without the pull pods.
-func (l *timeline) daemonNodes(image string) []string {
-	return slices.DeleteFunc(l.nodesWith(image), func(node string) bool {
-		return !slices.ContainsFunc(l.podsOn(node), func(p *corev1.Pod) bool {
-			return p.Labels[daemonset.PullLabel] == "" && p.Spec.Containers[0].Image == image
-		})
-	})
-}
 
 // hindrance is something that keeps a pull from running, and what the message must say about it.
 type hindrance struct {
@@ -98,13 +65,13 @@ func TestPullThatCannotRunFailsNoRelease(t *testing.T) {
 			}
 			require.False(t, l.rollback)
 			require.Zero(t, l.plan.Rollout.Failed)
-			require.Len(t, l.daemonNodes("v1"), 4)
+			require.Len(t, l.nodesWith("v1"), 4)
 
 			l.noPulls = false
 			l.pullsEndIn(pullDone())
 			l.run(10 * time.Minute)
 			l.requirePhase(rollout.Complete)
-			require.Len(t, l.daemonNodes("v2"), 4)
+			require.Len(t, l.nodesWith("v2"), 4)
 		})
 	}
 }
@@ -130,7 +97,7 @@ func TestOnlyALastingImageErrorRollsBack(t *testing.T) {
 		require.Equal(t, l.now.Add(10*time.Second), l.plan.NextChange)
 		l.run(10 * time.Second)
 		require.True(t, l.rollback)
-		require.Len(t, l.daemonNodes("v1"), 4)
+		require.Len(t, l.nodesWith("v1"), 4)
 	}
 }
 
@@ -214,7 +181,7 @@ func TestFinishedPullCountsAfterAStopOfTheController(t *testing.T) {
 		l.now = l.now.Add(time.Hour)
 		l.run(10 * time.Minute)
 		l.requireUnattended("")
-		require.Len(t, l.daemonNodes("v2"), 4)
+		require.Len(t, l.nodesWith("v2"), 4)
 	}
 }
 
@@ -227,7 +194,7 @@ func TestFullNodeLetsOtherNodesUpdate(t *testing.T) {
 		require.GreaterOrEqual(t, l.available(), 5)
 	}
 	l.requirePhase(pullFailed, "Make room for one more pod", "remove prePull")
-	require.Equal(t, []string{"n00"}, l.daemonNodes("v1"))
+	require.Equal(t, []string{"n00"}, l.nodesWith("v1"))
 	require.Equal(t, []string{"n00"}, l.plan.Rollout.NeedHelp)
 }
 
@@ -244,12 +211,12 @@ func TestToleranceCoversFullNodes(t *testing.T) {
 			l.run(10 * time.Second)
 			require.Equal(t, rollout.Complete, l.plan.Rollout.Phase)
 		}
-		require.Equal(t, names, l.daemonNodes("v1"))
+		require.Equal(t, names, l.nodesWith("v1"))
 
 		l.pullsEndIn(pullDone())
 		l.run(3 * time.Minute)
 		l.requireUnattended("")
-		require.Len(t, l.daemonNodes("v2"), nodes)
+		require.Len(t, l.nodesWith("v2"), nodes)
 	}
 }
 
@@ -259,7 +226,7 @@ func TestToleratedNodeKeepsItsPodDuringASlowPull(t *testing.T) {
 	l.release("v2")
 	l.run(30 * time.Minute)
 	l.requireUnattended("Tolerated=n00")
-	require.Equal(t, []string{"n00"}, l.daemonNodes("v1"))
+	require.Equal(t, []string{"n00"}, l.nodesWith("v1"))
 }
 
 func TestCanaryThatRejectsItsPullPodGivesUpItsPlace(t *testing.T) {
@@ -269,7 +236,7 @@ func TestCanaryThatRejectsItsPullPodGivesUpItsPlace(t *testing.T) {
 	l.run(30 * time.Minute)
 	require.Empty(t, l.stalled)
 	l.requirePhase(rollout.AwaitingApproval)
-	require.Equal(t, []string{"n02"}, l.daemonNodes("v2"))
+	require.Equal(t, []string{"n02"}, l.nodesWith("v2"))
 }
 
 func TestCanaryStallsIfAllNodesRejectTheirPullPods(t *testing.T) {
@@ -332,14 +299,14 @@ func TestUndoWaitsForNoPullThatCannotRun(t *testing.T) {
 				l := newTimeline(t, 4, 1, method+", partition: 1")
 				l.release("v2")
 				l.run(10 * time.Minute)
-				require.Len(t, l.daemonNodes("v2"), 3)
+				require.Len(t, l.nodesWith("v2"), 3)
 				hindrances()[name].start(l)
 				l.release("v1")
 				for range (within + time.Minute) / (10 * time.Second) {
 					l.run(10 * time.Second)
 					require.GreaterOrEqual(t, l.available(), 3)
 				}
-				require.Empty(t, l.daemonNodes("v2"))
+				require.Empty(t, l.nodesWith("v2"))
 				l.run(time.Minute)
 				l.requireUnattended("")
 			})
@@ -350,14 +317,14 @@ func TestUndoWaitsForNoPullThatCannotRun(t *testing.T) {
 func TestAbortWaitsForNoPullThatCannotRun(t *testing.T) {
 	for _, name := range []string{"disk pressure", "refused create"} {
 		l := newTimeline(t, 4, 1, "prePull: true, partition: 1, keepSpec: true")
-		l.insists = true
+		l.keepsRejected = true
 		l.release("v2")
 		l.run(10 * time.Minute)
-		require.Len(t, l.daemonNodes("v2"), 3)
+		require.Len(t, l.nodesWith("v2"), 3)
 		hindrances()[name].start(l)
 		l.order("reject", l.plan.Revision.Hash)
 		l.run(5 * time.Minute)
-		require.Len(t, l.daemonNodes("v1"), 4, name)
+		require.Len(t, l.nodesWith("v1"), 4, name)
 	}
 }
 
@@ -372,7 +339,7 @@ func TestEvictionDuringAnUndoIsNoRefusedPull(t *testing.T) {
 	}
 	l.pullsEndIn(pullError("ErrImagePull", "not found"))
 	l.run(3 * time.Minute)
-	require.Len(t, l.daemonNodes("v2"), 2)
+	require.Len(t, l.nodesWith("v2"), 2)
 }
 
 func TestHeldNodeThatRejectsItsPullPodStallsBeforeItsTurn(t *testing.T) {
@@ -397,5 +364,5 @@ func TestRepairWaitsForNoRejectedPull(t *testing.T) {
 	l.run(6 * time.Minute)
 	l.crashImages("v1")
 	l.run(time.Minute)
-	require.Len(t, l.daemonNodes("v2"), 1)
+	require.Len(t, l.nodesWith("v2"), 1)
 }

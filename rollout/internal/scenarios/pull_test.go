@@ -47,7 +47,7 @@ func TestMethodPull(t *testing.T) {
 	}
 	report := func(phase corev1.PodPhase, list ...corev1.ContainerStatus) func(*timeline) {
 		return func(l *timeline) {
-			l.change("pull a", func(p *corev1.Pod) { p.Status = corev1.PodStatus{Phase: phase, ContainerStatuses: list} })
+			l.changePodOn("pull a", func(p *corev1.Pod) { p.Status = corev1.PodStatus{Phase: phase, ContainerStatuses: list} })
 		}
 	}
 	done := report("Failed", pulled, pulled)
@@ -91,7 +91,7 @@ func TestMethodPull(t *testing.T) {
 		{"an undo", func(l *timeline) { l.release("agent:1") }, "delete pull a"},
 		{"another revision", func(l *timeline) { done(l); l.release("agent:3") }, "delete pull a, pull a"},
 		{"a removed policy", func(l *timeline) { l.setPolicy("") }, "delete a, delete pull a"},
-		{"a broken pod", func(l *timeline) { l.change("a", crashPod) }, "delete a"},
+		{"a broken pod", func(l *timeline) { l.changePodOn("a", crashPod) }, "delete a"},
 		{"no new image", func(l *timeline) {
 			l.release("agent:1")
 			l.edit(func(ds *appsv1.DaemonSet) { ds.Spec.Template.Spec.HostPID = true })

@@ -18,7 +18,7 @@ func TestUpdateEndsWithoutToleratedNodeWhosePullFails(t *testing.T) {
 	l.release("v2")
 	l.run(30 * time.Minute)
 	l.requireUnattended("Tolerated=n05")
-	require.Equal(t, []string{"n05"}, l.daemonNodes("v1"))
+	require.Equal(t, []string{"n05"}, l.nodesWith("v1"))
 }
 
 func TestSickNodeWhosePullFailsHasOneReason(t *testing.T) {
@@ -42,7 +42,7 @@ func TestToleratedNodeWithoutImagesKeepsBrieflyUnreadyPod(t *testing.T) {
 		return map[bool]string{true: "unready", false: "ready"}[p.Spec.NodeName == "n00"]
 	}
 	l.run(time.Minute)
-	require.Contains(t, l.daemonNodes("v1"), "n00")
+	require.Contains(t, l.nodesWith("v1"), "n00")
 }
 
 func TestHeldNodeWhosePullFailsIsNotTolerated(t *testing.T) {

@@ -24,7 +24,7 @@ func TestGoingBackBeforeTheFirstPodKeepsTheStableRevision(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			l := newTimeline(t, 4, 1, "canary: {nodes: 1}, approval: manual, keepStable: true, keepSpec: true")
-			l.insists = true
+			l.keepsRejected = true
 			stable := l.plan.Revision.Hash
 			l.editRevision(stable, func(r *appsv1.ControllerRevision) { delete(r.Annotations, daemonset.RecordAnnotation) })
 			l.release("v2")

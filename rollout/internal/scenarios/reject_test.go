@@ -23,15 +23,6 @@ import (
 
 const rejected = rollout.Phase(rollout.Rejected)
 
-// annotate removes the annotation if the value is empty.
-func (l *timeline) annotate(key, value string) {
-	ds := l.planner.DaemonSet().DeepCopy()
-	if ds.Annotations[key] = value; value == "" {
-		delete(ds.Annotations, key)
-	}
-	l.planner.SetDaemonSet(ds)
-}
-
 // order gives the next order, and removes the annotation after one sync, as a deploy tool can.
 func (l *timeline) order(verb, hash string) {
 	l.annotate(rollout.OrderAnnotation, fmt.Sprint(l.plan.Rollout.Orders+1, " ", verb, " ", hash))
@@ -43,7 +34,7 @@ func (l *timeline) order(verb, hash string) {
 func halfway(t *testing.T, fields string, change func(*appsv1.DaemonSet)) (l *timeline, hash string) {
 	t.Helper()
 	l = newTimeline(t, 6, 1, "partition: 3, "+fields)
-	l.insists = true
+	l.keepsRejected = true
 	l.edit(change)
 	l.release("v2")
 	l.run(10 * time.Minute)
@@ -55,15 +46,6 @@ func unchanged(*appsv1.DaemonSet) {}
 
 func (l *timeline) crashImages(images ...string) {
 	l.crashOn(func(_, image string) bool { return slices.Contains(images, image) })
-}
-
-func (l *timeline) editRevision(hash string, change func(*appsv1.ControllerRevision)) {
-	for _, r := range l.planner.Snapshot().Objects.Revisions {
-		if r = r.DeepCopy(); r.Labels[appsv1.ControllerRevisionHashLabelKey] == hash {
-			change(r)
-			l.planner.PutRevision(r)
-		}
-	}
 }
 
 func withUnknownField(r *appsv1.ControllerRevision) {
@@ -130,7 +112,7 @@ func TestRejectedPodsReturnWithinTheBudget(t *testing.T) {
 
 func TestPatchBackRemovesTheGeneration(t *testing.T) {
 	l := newTimeline(t, 3, 1, "inPlace: true, partition: 2")
-	l.insists = true
+	l.keepsRejected = true
 	l.annotate(appsv1.DeprecatedTemplateGeneration, "2")
 	l.release("v2")
 	l.join("a")
@@ -197,7 +179,7 @@ func TestRejectionOutlivesThePolicy(t *testing.T) {
 
 func TestRecordKeepsTheLastTenRejections(t *testing.T) {
 	l := newTimeline(t, 2, 1, "paused: true")
-	l.insists = true
+	l.keepsRejected = true
 	for i := range 11 {
 		l.release(fmt.Sprint("bad", i))
 		l.sync()
@@ -221,7 +203,7 @@ func TestOnlyRollbackWithKeepSpecRejects(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			l := newTimeline(t, 4, 1, tt.fields)
 			objects := l.planner.Snapshot().Objects
-			l.options.Owner, l.insists = tt.owner, true
+			l.options.Owner, l.keepsRejected = tt.owner, true
 			l.planner = daemonset.NewPlanner(l.options)
 			l.planner.Load(objects)
 			l.crashImages("v2")
@@ -271,7 +253,7 @@ func TestRollbackNamesTheDeployTool(t *testing.T) {
 func TestReturnStopsIfTheStableTemplateFails(t *testing.T) {
 	for _, fields := range []string{"keepSpec: true", production, production + ", maxUnavailable: 2"} {
 		l := newTimeline(t, 20, 2, "partition: 10")
-		l.insists = true
+		l.keepsRejected = true
 		l.release("v2")
 		l.run(20 * time.Minute)
 		bad, since := l.plan.Revision.Hash, l.now
@@ -312,7 +294,7 @@ func TestMalformedOrder(t *testing.T) {
 
 func TestLateOrderMakesThePreviousRevisionStable(t *testing.T) {
 	l := newTimeline(t, 3, 1, "canary: {nodes: 1}")
-	l.insists = true
+	l.keepsRejected = true
 	l.release("v2")
 	l.run(10 * time.Minute)
 	l.requireUnattended("")
@@ -324,7 +306,7 @@ func TestLateOrderMakesThePreviousRevisionStable(t *testing.T) {
 
 func TestRejectedTemplateWithOtherNodes(t *testing.T) {
 	l := newTimeline(t, 3, 1, "keepSpec: true")
-	l.insists = true
+	l.keepsRejected = true
 	l.edit(func(ds *appsv1.DaemonSet) { ds.Spec.Template.Spec.NodeSelector = map[string]string{"typo": "x"} })
 	l.run(time.Minute)
 	require.Empty(t, l.nodesWith("v1"))

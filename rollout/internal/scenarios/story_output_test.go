@@ -70,7 +70,7 @@ func changesOf(plan daemonset.Plan) (list []string) {
 		list = append(list, "pull "+p.Node)
 	}
 	for _, r := range plan.Requests {
-		list = append(list, map[bool]string{true: "withdraw ", false: "request "}[r.Token == ""]+r.Node)
+		list = append(list, verbOf(r)+" "+r.Node)
 	}
 	for _, u := range plan.Updates {
 		list = append(list, "patch "+u.Node)
@@ -99,7 +99,10 @@ func (s *story) describeNodes(plan daemonset.Plan) (list []string) {
 		for _, p := range s.podsOn(n.Name) {
 			words = append(words, p.Spec.Containers[0].Image)
 		}
-		words = append(words, string(n.Reason), string(n.Analysis), map[bool]string{true: "exempt"}[n.Exempt])
+		words = append(words, string(n.Reason), string(n.Analysis))
+		if n.Exempt {
+			words = append(words, "exempt")
+		}
 		text := strings.Join(strings.Fields(strings.Join(words, " ")), " ")
 		if nodes[text] = append(nodes[text], n.Name); len(nodes[text]) == 1 {
 			texts = append(texts, text)

@@ -3,6 +3,8 @@ package scenarios_test
 import (
 	"fmt"
 	"maps"
+	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -22,6 +24,7 @@ import (
 	"github.com/daemonplan/daemonplan/internal/testing/script"
 	"github.com/daemonplan/daemonplan/placement/fit"
 	"github.com/daemonplan/daemonplan/rollout"
+	"github.com/daemonplan/daemonplan/rollout/policy"
 )
 
 // TestStories plays the scripts in testdata/stories on a timeline. Each story ends at a moment at which one condition of a rule
@@ -29,7 +32,37 @@ import (
 //
 // The output shows what the rules do today. A difference means that a rule has changed, and you must judge whether that is right.
 func TestStories(t *testing.T) {
-	script.Run(t, "testdata/stories/*.txt", func(t *testing.T) script.Runner { return &story{t: t} })
+	paths, err := filepath.Glob("testdata/stories/*.txt")
+	require.NoError(t, err)
+	require.NotEmpty(t, paths)
+	for _, path := range paths {
+		t.Run(filepath.Base(path), func(t *testing.T) {
+			content, err := os.ReadFile(path)
+			require.NoError(t, err)
+			var results []string
+			var heading string
+			for text := range strings.SplitSeq(strings.TrimSpace(string(content)), "\n\n") {
+				if first, _, _ := strings.Cut(text, "\n"); strings.HasPrefix(first, "#") {
+					heading = first
+				}
+				results = append(results, playStory(t, heading, text))
+			}
+			plantest.GoldenText(t, path, strings.Join(results, "\n"))
+		})
+	}
+}
+
+// playStory returns the story with its present output. It logs a story that differs, because a diff does not show all its commands.
+func playStory(t *testing.T, heading, text string) (got string) {
+	t.Helper()
+	defer func() {
+		if got != text+"\n" {
+			t.Logf("this story below %q has another result:\n%s", heading, text)
+		}
+	}()
+	got, err := script.Execute(text, &story{t: t})
+	require.NoError(t, err)
+	return got
 }
 
 // story gives the actions of a timeline the form of commands. NODES is a list such as n00,n01, or "all". For REVISION, see nameRevision.
@@ -102,7 +135,8 @@ func (s *story) begin(text string) {
 		}
 	}
 	s.timeline = install(s.t, ds, o, s.named)
-	if s.insists = true; !strings.Contains(words, "new") {
+	s.keepsRejected = true
+	if !strings.Contains(words, "new") {
 		s.runForADay()
 	}
 	s.began, s.writes = s.now, nil
@@ -112,6 +146,18 @@ func (s *story) duration(text string) time.Duration {
 	d, err := time.ParseDuration(text)
 	require.NoError(s.t, err)
 	return d
+}
+
+// revision returns the hash for a name.
+func (s *story) revision(name string) string {
+	require.NotEmpty(s.t, s.hashOf(name), "there is no revision %s", name)
+	return s.hashOf(name)
+}
+
+// is reports whether a word is the first of the allowed ones.
+func (s *story) is(word string, allowed ...string) bool {
+	require.Contains(s.t, allowed, word)
+	return word == allowed[0]
 }
 
 // actAsUser changes the DaemonSet, its revisions, or what the API server accepts. It reports whether it knows the verb.
@@ -133,25 +179,25 @@ func (s *story) actAsUser(verb, rest string) bool {
 	case "tolerate-nothing":
 		template(func(p *podTemplate) { p.Spec.Tolerations = nil })
 	case "policy": // policy {POLICY}
-		s.setPolicy(rest[1 : len(rest)-1])
+		s.edit(func(ds *appsv1.DaemonSet) { ds.Annotations[policy.Annotation] = rest })
 	case "approve":
 		s.approve()
 	case "reject", "retry": // reject REVISION
-		s.annotate(rollout.OrderAnnotation, fmt.Sprint(s.now.Unix(), " ", verb, " ", s.hashOf(rest)))
+		s.annotate(rollout.OrderAnnotation, fmt.Sprint(s.now.Unix(), " ", verb, " ", s.revision(rest)))
 	case "damage-record": // damage-record REVISION
-		s.editRevision(s.hashOf(rest), func(r *appsv1.ControllerRevision) {
+		s.editRevision(s.revision(rest), func(r *appsv1.ControllerRevision) {
 			metav1.SetMetaDataAnnotation(&r.ObjectMeta, daemonset.RecordAnnotation, "{")
 		})
 	case "remove-record": // remove-record REVISION
-		s.editRevision(s.hashOf(rest), func(r *appsv1.ControllerRevision) { delete(r.Annotations, daemonset.RecordAnnotation) })
+		s.editRevision(s.revision(rest), func(r *appsv1.ControllerRevision) { delete(r.Annotations, daemonset.RecordAnnotation) })
 	case "add-unknown-field": // add-unknown-field REVISION: the revision is that of a newer Kubernetes
-		s.editRevision(s.hashOf(rest), withUnknownField)
+		s.editRevision(s.revision(rest), withUnknownField)
 	case "delete-revision": // delete-revision REVISION
-		s.removeRevision("agent-" + s.hashOf(rest))
+		s.removeRevision("agent-" + s.revision(rest))
 	case "refuse": // refuse pods, refuse pulls, or refuse nothing
-		s.noPods, s.noPulls = rest == "pods", rest == "pulls"
+		s.noPods, s.noPulls = s.is(rest, "pods", "pulls", "nothing"), rest == "pulls"
 	case "gate": // gate down, or gate up
-		s.gateIsDown = rest == "down"
+		s.gateIsDown = s.is(rest, "down", "up")
 	default:
 		return false
 	}
@@ -162,6 +208,11 @@ func (s *story) actAsUser(verb, rest string) bool {
 func (s *story) actOnNodes(verb, rest string) bool {
 	list, rest, _ := strings.Cut(rest, " ")
 	nodes := strings.Split(list, ",")
+	if list == "all" {
+		nodes = slices.Sorted(maps.Keys(s.nodes))
+	} else if verb != "join" {
+		require.Subset(s.t, s.named, nodes, "unknown node")
+	}
 	has := func(p *corev1.Pod) bool { return list == "all" || slices.Contains(nodes, p.Spec.NodeName) }
 	switch verb {
 	case "pods": // pods NODES IMAGE STATUS: from now on; IMAGE can be "any", and runContainer lists the statuses
@@ -183,10 +234,11 @@ func (s *story) actOnNodes(verb, rest string) bool {
 			return before(p)
 		}
 	default:
-		if list == "all" {
-			nodes = slices.Sorted(maps.Keys(s.nodes))
+		for _, node := range nodes {
+			if !s.actOnNode(verb, node, rest) {
+				return false
+			}
 		}
-		return !slices.ContainsFunc(nodes, func(node string) bool { return !s.actOnNode(verb, node, rest) })
 	}
 	return true
 }
@@ -232,15 +284,19 @@ func (s *story) actOnNode(verb, node, rest string) bool {
 	case "label": // label NODES KEY=VALUE
 		key, value, _ := strings.Cut(rest, "=")
 		s.label(node, key, value)
-	case "hang": // the pods of this node never terminate, and those of all others do
+	case "hang": // the pods of this node never terminate
 		s.stuck = node
 	case "evict":
 		for _, p := range s.podsOn(node) {
 			s.deletePod(p)
 		}
 	case "verdict": // verdict NODES passed, or failed
+		label := rollout.FailedLabel
+		if s.is(rest, "passed", "failed") {
+			label = rollout.PassedLabel
+		}
 		for _, p := range s.podsOn(node) {
-			s.changePod(p, func(p *corev1.Pod) { p.Labels["daemonplan.dev/"+rest] = s.plan.Revision.Hash })
+			s.changePod(p, func(p *corev1.Pod) { p.Labels[label] = s.plan.Revision.Hash })
 		}
 	default:
 		return false

@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -106,5 +107,39 @@ func (l *timeline) runGate() {
 		case health == rollout.Available:
 			l.unlabel(node.Name, "drained")
 		}
+	}
+}
+
+// statusOn gives the pods of v2 on one node a status for some time. All other pods are ready.
+func (l *timeline) statusOn(node, status string, d time.Duration) {
+	end := l.now.Add(d)
+	l.status = func(p *corev1.Pod) string {
+		if p.Spec.NodeName == node && p.Spec.Containers[0].Image == "v2" && !l.now.After(end) {
+			return status
+		}
+		return "ready"
+	}
+}
+
+func pullDone() corev1.PodStatus {
+	return corev1.PodStatus{Phase: corev1.PodFailed, ContainerStatuses: []corev1.ContainerStatus{{ImageID: "pulled"}}}
+}
+
+func pullError(reason, message string) corev1.PodStatus {
+	waiting := &corev1.ContainerStateWaiting{Reason: reason, Message: message}
+	return corev1.PodStatus{Phase: corev1.PodPending, ContainerStatuses: []corev1.ContainerStatus{{Name: "agent", State: corev1.ContainerState{Waiting: waiting}}}}
+}
+
+func pullRejected(reason string) corev1.PodStatus {
+	return corev1.PodStatus{Phase: corev1.PodFailed, Reason: reason}
+}
+
+// pullsEndIn gives the pull pods of these nodes a status, or those of all nodes.
+func (l *timeline) pullsEndIn(status corev1.PodStatus, nodes ...string) {
+	l.pull = func(p *corev1.Pod) corev1.PodStatus {
+		if len(nodes) == 0 || slices.Contains(nodes, p.Spec.NodeName) {
+			return status
+		}
+		return pullDone()
 	}
 }

@@ -50,7 +50,7 @@ func (l *timeline) sync() {
 		l.edit(func(ds *appsv1.DaemonSet) { ds.Spec.Template = old.Spec.Template })
 		l.rollback = true
 		l.note("roll back")
-	} else if l.plan.Rollout.IsRejected() && !l.insists {
+	} else if l.plan.Rollout.IsRejected() && !l.keepsRejected {
 		l.rollback = true
 		l.release("v1")
 	}
@@ -91,14 +91,14 @@ func (l *timeline) requireFollowsRecord() {
 	}
 }
 
-// isDue reports whether a time has come that the last plan has named.
+// isDue reports whether NextChange or Recheck of the last plan has passed.
 func (l *timeline) isDue() bool {
 	has := func(t time.Time) bool { return !t.IsZero() && !t.After(l.now) }
 	return has(l.plan.NextChange) || l.plan.Rollout != nil && has(l.plan.Rollout.Recheck)
 }
 
-// requireSamePlan checks that the last plan has named every time at which the pods or the account change. The record can forget
-// a rejected pull pod without a timer, and the message with it.
+// requireSamePlan checks that the last plan has named every time at which the pods or the account change. It ignores the record
+// and the message, because both forget a rejected pull pod without a timer.
 func (l *timeline) requireSamePlan() {
 	l.t.Helper()
 	parts := func(p daemonset.Plan) []any {
@@ -165,16 +165,19 @@ func (l *timeline) applyMethods() {
 	for _, r := range l.plan.Requests {
 		l.patch(r.Pod.Name, r.Patch)
 		require.Equal(l.t, r.Token, l.pods[r.Pod.Name].Labels[rollout.RequestLabel])
-		if r.Token == "" {
-			l.note("withdraw", r.Node)
-		} else {
-			l.note("request", r.Node)
-		}
+		l.note(verbOf(r), r.Node)
 	}
 	for _, u := range l.plan.Updates {
 		l.patch(u.Pod.Name, u.Patch)
 		l.note("patch", u.Node)
 	}
+}
+
+func verbOf(r daemonset.GateRequest) string {
+	if r.Token == "" {
+		return "withdraw"
+	}
+	return "request"
 }
 
 // patch also checks that the patch applies only to the pod that the plan has seen.

@@ -42,13 +42,13 @@ type timeline struct {
 	serial  int  // the last resource version
 	changed bool // whether the controller must plan again
 
-	status     func(*corev1.Pod) string           // see runContainer
-	pull       func(*corev1.Pod) corev1.PodStatus // of pull pods
-	noPods     bool                               // whether the API server refuses the pods of the DaemonSet
-	noPulls    bool                               // whether it refuses pull pods
-	stuck      string                             // the node whose pods never terminate
-	gateIsDown bool                               // whether the program behind the gate does nothing
-	insists    bool                               // whether the deploy tool keeps a rejected template; otherwise it returns to v1
+	status        func(*corev1.Pod) string           // see runContainer
+	pull          func(*corev1.Pod) corev1.PodStatus // of pull pods
+	noPods        bool                               // whether the API server refuses the pods of the DaemonSet
+	noPulls       bool                               // whether it refuses pull pods
+	stuck         string                             // the node whose pods never terminate
+	gateIsDown    bool                               // whether the program behind the gate does nothing
+	keepsRejected bool                               // whether the deploy tool keeps a rejected template; otherwise it returns to v1
 
 	plan     daemonset.Plan // the last one
 	writes   []write        // of all plans
@@ -131,7 +131,7 @@ func (l *timeline) setNode(name string, ready corev1.ConditionStatus) {
 	})
 }
 
-// removeNode also collects the pods of the node.
+// removeNode also deletes the pods of the node.
 func (l *timeline) removeNode(name string) {
 	delete(l.nodes, name)
 	l.planner.RemoveNode(name)
@@ -274,4 +274,29 @@ func (l *timeline) requireUnattended(leftOut string) {
 		require.Contains(l.t, l.plan.Rollout.Message, strings.Join(g.Nodes, ", ")+" ("+string(g.Reason))
 	}
 	require.Equal(l.t, leftOut, strings.Join(groups, " "))
+}
+
+// annotate removes the annotation if the value is empty.
+func (l *timeline) annotate(key, value string) {
+	ds := l.planner.DaemonSet().DeepCopy()
+	if ds.Annotations[key] = value; value == "" {
+		delete(ds.Annotations, key)
+	}
+	l.planner.SetDaemonSet(ds)
+	l.changed = true
+}
+
+func (l *timeline) editRevision(hash string, change func(*appsv1.ControllerRevision)) {
+	for _, r := range l.planner.Snapshot().Objects.Revisions {
+		if r = r.DeepCopy(); r.Labels[appsv1.ControllerRevisionHashLabelKey] == hash {
+			change(r)
+			l.planner.PutRevision(r)
+		}
+	}
+}
+
+func (l *timeline) snapshotNow() daemonset.Snapshot {
+	s := l.planner.Snapshot()
+	s.Now = l.now
+	return s
 }
