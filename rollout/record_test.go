@@ -77,3 +77,14 @@ func FuzzParseRecord(f *testing.F) {
 		require.True(t, record.Equal(&again), "%s", stored)
 	})
 }
+
+// A rule finds a node in a list by a binary search.
+func TestParseRecordSortsEachListOfNodes(t *testing.T) {
+	for _, key := range []string{"chosen", "failed", "early", "podRemoved", "baked", "sick", "suspects", "tolerated"} {
+		record, err := rollout.ParseRecord([]byte(`{"version":1,"attempt":1,"` + key + `":["30yGAfGl","3EyGAeyM","30yGAfGl"]}`))
+		require.NoError(t, err)
+		text, err := json.Marshal(record)
+		require.NoError(t, err)
+		require.Contains(t, string(text), `"`+key+`":["3EyGAeyM","30yGAfGl"]`)
+	}
+}

@@ -246,3 +246,14 @@ func TestTooManyPoolsChooseNoNode(t *testing.T) {
 	require.Empty(t, plan.Deletes)
 	require.Contains(t, plan.Rollout.String(), "NoCanaryNodes: The label of canary.perLabel has too many values")
 }
+
+func TestBrokenPodGoesEarlyIfACordonedCanaryWaitsForTheBudget(t *testing.T) {
+	l := newTimeline(t, 2, 1, "canary: {nodeSelector: {pool: a}}, countCordonedNodes: true")
+	l.label("n00", "pool", "a")
+	l.changeNode("n00", func(n *corev1.Node) { n.Spec.Unschedulable = true })
+	l.crashOn(func(node, image string) bool { return node == "n01" && image == "v1" })
+	l.run(time.Minute)
+	l.release("v2")
+	l.run(5 * time.Minute)
+	l.requirePhase(rollout.Complete)
+}

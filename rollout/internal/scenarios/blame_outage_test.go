@@ -273,3 +273,13 @@ func TestPausedUpdateDoesNotCallWorkingNodesDown(t *testing.T) {
 	l.requirePhase("Paused", "or their pods fail together with old pods: n00.")
 	require.NotContains(t, l.plan.Rollout.Message, "removed")
 }
+
+func TestRecordKeepsTheNewestOutages(t *testing.T) {
+	l := newTimeline(t, 3, 1, "canary: {nodes: 1}, approval: manual, "+rollsBack)
+	l.release("v2")
+	l.run(2 * time.Minute)
+	for range 11 {
+		l.cutOff([]string{"n00", "n01"}, 6*time.Minute)
+	}
+	require.False(t, l.rollback)
+}

@@ -321,3 +321,24 @@ func TestOrphansOfEarlierDaemonSetAreOutdated(t *testing.T) {
 		})
 	}
 }
+
+func TestPercentageBeginsWithAFifthOfTheNodes(t *testing.T) {
+	for broken, stops := range map[int]bool{2: false, 3: true} {
+		l := newTimeline(t, 100, 3, "tolerateFailed: 10%, "+rollsBack)
+		l.crashOn(func(node, image string) bool { return image == "v2" && slices.Contains(numberedNodes(broken), node) })
+		l.release("v2")
+		l.run(time.Minute)
+		require.Equal(t, stops, l.rollback, "%d nodes", broken)
+	}
+}
+
+func TestCrashOnANodeThatJoinedInAnEarlierStageIsTolerated(t *testing.T) {
+	l := newTimeline(t, 20, 5, production)
+	l.release("v2")
+	l.run(time.Minute)
+	l.join("new")
+	l.runUntil(3)
+	l.statusOn("new", "crash", time.Hour)
+	l.run(10 * time.Minute)
+	l.requireUnattended("Tolerated=new")
+}

@@ -77,3 +77,15 @@ func TestPodThatNoSchedulerBindsIsTheCause(t *testing.T) {
 	l.run(6 * time.Minute)
 	require.Contains(t, l.stalled[0], "(Unschedulable)")
 }
+
+func TestInitContainerIsTheFirstCause(t *testing.T) {
+	l := newTimeline(t, 3, 1, production)
+	l.release("v2")
+	l.runUntil(1)
+	l.statusOn("n00", "CreateContainerError", time.Hour)
+	l.changePodOn("n00", func(p *corev1.Pod) {
+		p.Status.InitContainerStatuses = pullError("ErrImagePull", "not found").ContainerStatuses
+	})
+	l.run(2 * time.Minute)
+	require.Contains(t, l.stalled[0], "(ErrImagePull)")
+}

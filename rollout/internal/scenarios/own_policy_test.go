@@ -254,3 +254,17 @@ func TestClosedWindowAsksThePolicyWithTheAttempt(t *testing.T) {
 	require.NotEmpty(t, attempts)
 	require.False(t, slices.Contains(attempts, nil))
 }
+
+func TestRankDecidesTheCanaryBeforeRestarts(t *testing.T) {
+	l := withPolicies(t, policy.Canary(1), termsOn("n00 n02", &rollout.Terms{Rank: 1}))
+	l.changePodOn("n01", func(p *corev1.Pod) { p.Status.ContainerStatuses[0].RestartCount = 1 })
+	l.runUntil(1)
+	require.Equal(t, []string{"n01"}, l.nodesWith("v2"))
+}
+
+func TestExemptNodeThatIsDownIsLeftOutAsDown(t *testing.T) {
+	l := withPolicies(t, policy.SkipDown(), termsOn("n01", &rollout.Terms{Exempt: true, Wait: "Busy"}))
+	l.setNode("n01", corev1.ConditionUnknown)
+	l.run(2 * time.Minute)
+	l.requireUnattended("NodeDown=n01")
+}
