@@ -166,13 +166,12 @@ func TestProgressThatAPolicySees(t *testing.T) {
 		happen func(*timeline)
 		want   rollout.Progress
 	}{
-		"a working pod":         {rules: limit, want: rollout.Progress{Complete: 1}},
-		"Terms.Failed":          {rules: limit, terms: rollout.Terms{Failed: true}, want: rollout.Progress{Complete: 1, Failed: 1}},
-		"a crash":               {rules: limit, happen: crashFirst, want: rollout.Progress{Unavailable: 1, Failed: 1}},
-		"a crash without limit": {rules: policy.SkipDown(), happen: crashFirst, want: rollout.Progress{Unavailable: 1}},
-		"a lost node whose pod still looks ready": {rules: limit, want: rollout.Progress{Unavailable: 1}, happen: func(l *timeline) {
-			l.setNode("n00", corev1.ConditionFalse)
-		}},
+		"a working pod":                           {rules: limit, want: rollout.Progress{Complete: 1}},
+		"Terms.Failed":                            {rules: limit, terms: rollout.Terms{Failed: true}, want: rollout.Progress{Complete: 1, Failed: 1}},
+		"a crash":                                 {rules: limit, happen: crashFirst, want: rollout.Progress{Unavailable: 1, Failed: 1}},
+		"a crash without limit":                   {rules: policy.SkipDown(), happen: crashFirst, want: rollout.Progress{Unavailable: 1}},
+		"a lost node that is pending":             {rules: limit, terms: rollout.Terms{Pending: true}, want: rollout.Progress{Unavailable: 1}, happen: loseFirst},
+		"a lost node whose pod still looks ready": {rules: limit, want: rollout.Progress{Unavailable: 1}, happen: loseFirst},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var got rollout.Progress
@@ -191,6 +190,7 @@ func TestProgressThatAPolicySees(t *testing.T) {
 	}
 }
 
+func loseFirst(l *timeline)  { l.setNode("n00", corev1.ConditionFalse) }
 func crashFirst(l *timeline) { l.statusOn("n00", "crash", time.Hour) }
 
 func TestBakingUntilIsThatOfTheTerms(t *testing.T) {
@@ -267,4 +267,13 @@ func TestExemptNodeThatIsDownIsLeftOutAsDown(t *testing.T) {
 	l.setNode("n01", corev1.ConditionUnknown)
 	l.run(2 * time.Minute)
 	l.requireUnattended("NodeDown=n01")
+}
+
+func TestOutageOfTheNodesBehindAPartitionMakesNoRevisionStable(t *testing.T) {
+	l := withPolicies(t, policy.SkipDown(), handWritten(rollout.Pace{Partition: 1, Reason: "Busy"}))
+	l.run(5 * time.Minute)
+	l.setNode("n02", corev1.ConditionUnknown)
+	l.run(time.Minute)
+	require.Equal(t, []string{"n00", "n01"}, l.nodesWith("v2"))
+	require.NotEqual(t, l.plan.Revision.Hash, l.plan.Rollout.Stable)
 }

@@ -84,6 +84,9 @@ func (l *timeline) requireFollowsRecord() {
 			require.NoError(l.t, err)
 			changed.Annotations[daemonset.RecordAnnotation] = string(text)
 			for _, revision := range []*appsv1.ControllerRevision{changed, stored} {
+				l.planner.Load(l.planner.Snapshot().Objects) // so that one missed change cannot cancel the next
+				_, err = l.planner.Plan(daemonset.ControllerState{Now: l.now})
+				require.NoError(l.t, err)
 				l.planner.PutRevision(revision)
 				l.compute()
 			}
