@@ -23,7 +23,10 @@ import (
 
 // TestScripts runs the scripts in testdata. Each one shows one behaviour of the Driver, sync by sync.
 func TestScripts(t *testing.T) {
-	script.Run(t, "testdata/*.txt", func(t *testing.T) script.Runner { return newScripted(t) })
+	script.Run(t, "testdata/*.txt", func(t *testing.T) script.Runner {
+		t.Helper()
+		return newScripted(t)
+	})
 }
 
 // scripted is a testCluster that the lines of a script change. It starts without nodes and DaemonSets, and its caches

@@ -139,6 +139,7 @@ func restrict(stage, operator string, keys []string) (string, error) {
 	}
 	selector := object.Spec.Selector
 	for _, key := range keys {
+		//nolint:staticcheck // kwok still reads these fields, and they are shorter than a jq query
 		selector.MatchExpressions = append(selector.MatchExpressions, kwok.MatchExpression{Key: key, Operator: kwok.SelectorOperator(operator)})
 	}
 	text, err := yaml.Marshal(object)

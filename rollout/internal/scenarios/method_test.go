@@ -60,7 +60,7 @@ func TestMethodGate(t *testing.T) {
 			l.expect("")
 			require.EqualValues(l.t, "GateHeld", l.plan.Nodes[0].Reason)
 			require.EqualValues(l.t, 4, l.plan.Status.NumberAvailable)
-			l.unlabel("a", "drained")
+			l.endGate("a")
 		}, "request b"},
 		{"a pause", func(l *timeline) { l.openGate("a"); l.setPolicy("gate: drained, paused: true") }, "delete a"},
 		{"a pause with keepStable", func(l *timeline) {
@@ -75,7 +75,7 @@ func TestMethodGate(t *testing.T) {
 			l.changePodOn("c", crashPod)
 			l.expect("withdraw a")
 			l.expect("")
-			l.unlabel("a", "drained")
+			l.endGate("a")
 		}, "request c"},
 		{"only the stable template selects the node", func(l *timeline) {
 			l.setPolicy("gate: drained, keepStable: true")
@@ -112,7 +112,7 @@ func TestMethodOrder(t *testing.T) {
 		l.expect("patch " + node)
 		l.changePodOn(node, l.startContainers)
 		l.expectPhase("", "Updating")
-		l.unlabel(node, "drained")
+		l.endGate(node)
 	}
 	l.expectPhase("", "Complete")
 }

@@ -166,12 +166,12 @@ func TestProgressThatAPolicySees(t *testing.T) {
 		happen func(*timeline)
 		want   rollout.Progress
 	}{
-		"a working pod":                           {rules: limit, want: rollout.Progress{Complete: 1}},
-		"Terms.Failed":                            {rules: limit, terms: rollout.Terms{Failed: true}, want: rollout.Progress{Complete: 1, Failed: 1}},
-		"a crash":                                 {rules: limit, happen: crashFirst, want: rollout.Progress{Unavailable: 1, Failed: 1}},
-		"a crash without limit":                   {rules: policy.SkipDown(), happen: crashFirst, want: rollout.Progress{Unavailable: 1}},
-		"a lost node that is pending":             {rules: limit, terms: rollout.Terms{Pending: true}, want: rollout.Progress{Unavailable: 1}, happen: loseFirst},
-		"a lost node whose pod still looks ready": {rules: limit, want: rollout.Progress{Unavailable: 1}, happen: loseFirst},
+		"a working pod":         {rules: limit, want: rollout.Progress{Complete: 1}},
+		"Terms.Failed":          {rules: limit, terms: rollout.Terms{Failed: true}, want: rollout.Progress{Complete: 1, Failed: 1}},
+		"a crash":               {rules: limit, happen: crashFirst, want: rollout.Progress{Unavailable: 1, Failed: 1}},
+		"a crash without limit": {rules: policy.SkipDown(), happen: crashFirst, want: rollout.Progress{Unavailable: 1}},
+		"a lost, pending node":  {rules: limit, terms: rollout.Terms{Pending: true}, want: rollout.Progress{Unavailable: 1}, happen: loseFirst},
+		"a lost node":           {rules: limit, want: rollout.Progress{Unavailable: 1}, happen: loseFirst},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var got rollout.Progress
@@ -190,7 +190,9 @@ func TestProgressThatAPolicySees(t *testing.T) {
 	}
 }
 
-func loseFirst(l *timeline)  { l.setNode("n00", corev1.ConditionFalse) }
+// loseFirst makes a node NotReady, whose pod still looks ready.
+func loseFirst(l *timeline) { l.setNode("n00", corev1.ConditionFalse) }
+
 func crashFirst(l *timeline) { l.statusOn("n00", "crash", time.Hour) }
 
 func TestBakingUntilIsThatOfTheTerms(t *testing.T) {

@@ -105,7 +105,7 @@ func (l *timeline) runGate() {
 		case token != "":
 			l.label(node.Name, "drained", token)
 		case health == rollout.Available:
-			l.unlabel(node.Name, "drained")
+			l.endGate(node.Name)
 		}
 	}
 }

@@ -120,8 +120,9 @@ func (l *timeline) label(name, key, value string) {
 	l.changeNode(name, func(n *corev1.Node) { metav1.SetMetaDataLabel(&n.ObjectMeta, key, value) })
 }
 
-func (l *timeline) unlabel(name, key string) {
-	l.changeNode(name, func(n *corev1.Node) { delete(n.Labels, key) })
+// endGate removes the label of the gate, as its program does after the update of a node.
+func (l *timeline) endGate(name string) {
+	l.changeNode(name, func(n *corev1.Node) { delete(n.Labels, "drained") })
 }
 
 // setNode sets the Ready condition of a node.
