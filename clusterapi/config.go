@@ -47,6 +47,14 @@ type Config struct {
 	// A phase appears only after its record is stored. A custom resource must store the conditions of the status.
 	Conditions bool
 
+	// StatusDelay is how long a status write can wait if it changes only counts. One write then replaces several, each of which
+	// would wake every watcher of DaemonSets. A second is a good value; zero or less means that no write waits.
+	//
+	// A write never waits if it changes observedGeneration or a condition, if it shows that a rollout is complete, or if another
+	// write of the sync has failed. Result.Writes lists a waiting write as skipped. The caller must sync again after
+	// Result.RequeueAfter, as a Runner does, and that sync writes the latest counts.
+	StatusDelay time.Duration
+
 	// NoPodEvents publishes no events for pods that were created or deleted. Failures still have events.
 	NoPodEvents bool
 

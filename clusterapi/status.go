@@ -1,8 +1,10 @@
 package clusterapi
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
@@ -10,9 +12,10 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset"
 )
 
-// applyStatus writes the status of the plan. After an error it tries once more, with the DaemonSet from the API
-// server, as in Kubernetes v1.37.2. It reports whether the status is stored.
+// applyStatus writes the status of the plan, unless it is stored already or can wait. It reports whether the conditions are stored.
 func (a *applier) applyStatus(ctx context.Context, conditions []appsv1.DaemonSetCondition) bool {
+	staleSince := cmp.Or(a.state.staleSince, a.now)
+	a.state.staleSince = time.Time{}
 	if a.plan.Status == nil && len(conditions) == 0 {
 		return true
 	}
@@ -25,6 +28,38 @@ func (a *applier) applyStatus(ctx context.Context, conditions []appsv1.DaemonSet
 	if equality.Semantic.DeepEqual(ds.Status, a.daemonSet.Status) {
 		return true
 	}
+	if wait := a.statusWait(&ds.Status, staleSince); wait > 0 {
+		a.state.staleSince, w.Outcome = staleSince, Skipped
+		a.result.Writes = append(a.result.Writes, w)
+		a.result.requeueWithin(wait)
+		return true
+	}
+	outcome := a.record(w, a.writeStatus(ctx, ds, conditions))
+	if outcome == Failed {
+		a.state.staleSince = staleSince // the retry must not wait again
+	}
+	return outcome == Done
+}
+
+// statusWait returns how much longer the write of a status can wait; see Config.StatusDelay.
+func (a *applier) statusWait(status *appsv1.DaemonSetStatus, staleSince time.Time) time.Duration {
+	stored, waited := &a.daemonSet.Status, a.cfg.Now().Sub(staleSince)
+	onlyCounts := status.ObservedGeneration == stored.ObservedGeneration && equality.Semantic.DeepEqual(status.Conditions, stored.Conditions)
+	completes := isComplete(status) && !isComplete(stored)
+	failed := a.result.errors() != nil // the caller then ignores RequeueAfter
+	if !onlyCounts || completes || failed || waited < 0 {
+		return 0
+	}
+	return a.cfg.StatusDelay - waited
+}
+
+// isComplete reports whether the counts are those for which "kubectl rollout status" waits.
+func isComplete(s *appsv1.DaemonSetStatus) bool {
+	return s.UpdatedNumberScheduled >= s.DesiredNumberScheduled && s.NumberAvailable >= s.DesiredNumberScheduled
+}
+
+// writeStatus tries once more after an error, with the DaemonSet from the API server, as in Kubernetes v1.37.2.
+func (a *applier) writeStatus(ctx context.Context, ds *appsv1.DaemonSet, conditions []appsv1.DaemonSetCondition) error {
 	err := a.updateStatus(ctx, ds)
 	if err != nil {
 		if ds, err = a.getDaemonSet(ctx); err == nil {
@@ -32,9 +67,9 @@ func (a *applier) applyStatus(ctx context.Context, conditions []appsv1.DaemonSet
 		}
 	}
 	if errors.Is(err, errDaemonSetChanged) {
-		err = errAlreadyDone // a deleted DaemonSet needs no status
+		return errAlreadyDone // a deleted DaemonSet needs no status
 	}
-	return a.record(w, err) == Done
+	return err
 }
 
 // withStatus returns a copy of the DaemonSet with the fields that this controller computes. Other controllers

@@ -3,6 +3,7 @@ package command
 import (
 	"flag"
 	"strings"
+	"time"
 
 	"github.com/daemonplan/daemonplan/clusterapi/clientgo"
 	"github.com/daemonplan/daemonplan/daemonset"
@@ -44,7 +45,7 @@ func (c *controller) addFlags(f *flag.FlagSet) {
 
 func (c *controller) configure(cfg *clientgo.Config) {
 	cfg.Driver.Select = func(ds *appsv1.DaemonSet) bool { return ds.Annotations[ClassAnnotation] == c.class }
-	cfg.Driver.Conditions = true
+	cfg.Driver.Conditions, cfg.Driver.StatusDelay = true, time.Second
 	cfg.Driver.DeterministicNames = c.podNames.value == "deterministic"
 	if c.podNames.value == serverPodNames {
 		cfg.Logger.Warn("deprecated flag", "advice", "--pod-names=server: use --pod-names=unique")
