@@ -34,10 +34,10 @@ type Config struct {
 	Client kubernetes.Interface
 
 	// Factory supplies the informers, for programs that share them. The Controller starts it, and the caller stops
-	// it. If it is nil, the Controller creates one that keeps only the fields that trim.Object keeps. An Options.Policy
-	// that reads other fields needs a Factory of its own.
+	// it. If it is nil, the Controller creates one that keeps only the fields that trim.Object keeps, or with Options.Scheduling or
+	// Options.Surge those of trim.ForScheduling. An Options.Policy that reads other fields needs a Factory of its own.
 	//
-	// By default, API servers before v1.32, and v1.33, cannot stream lists. The factory that trims then reads pods in pages of
+	// By default, API servers before v1.32, and v1.33, cannot stream lists. The factory of the Controller then reads pods in pages of
 	// 500, so that it never holds all complete pods at once. These API servers read such pages from etcd. Other factories
 	// list as client-go does.
 	Factory informers.SharedInformerFactory

@@ -15,25 +15,28 @@ import (
 	"k8s.io/client-go/tools/pager"
 )
 
-// newFactory returns a factory for trimmed objects, if plans do not need the complete pods and nodes.
+// newFactory returns a factory for trimmed objects.
 func newFactory(cfg Config) informers.SharedInformerFactory {
-	resync := max(0, cmp.Or(cfg.Resync, DefaultResync))
+	transform := trim.Object
 	if readsAllPods(cfg) {
-		return informers.NewSharedInformerFactory(cfg.Client, resync)
+		transform = trim.ForScheduling
 	}
+	resync := max(0, cmp.Or(cfg.Resync, DefaultResync))
 	factory := informers.NewSharedInformerFactoryWithOptions(cfg.Client, resync, informers.WithTransform(func(obj any) (any, error) {
 		if _, isNode := obj.(*corev1.Node); isNode && cfg.Driver.Options.CustomizePod != nil {
 			return obj, nil // the function can read every field
 		}
-		return trim.Object(obj)
+		return transform(obj)
 	}))
-	factory.InformerFor(&corev1.Pod{}, newPodInformer)
+	factory.InformerFor(&corev1.Pod{}, func(client kubernetes.Interface, resync time.Duration) cache.SharedIndexInformer {
+		return newPodInformer(client, resync, transform)
+	})
 	return factory
 }
 
 // newPodInformer returns an informer that never holds all complete pods at once. If the API server cannot stream a list,
 // the informer of client-go reads the whole list before it transforms the first pod.
-func newPodInformer(client kubernetes.Interface, resync time.Duration) cache.SharedIndexInformer {
+func newPodInformer(client kubernetes.Interface, resync time.Duration, transform cache.TransformFunc) cache.SharedIndexInformer {
 	pods := client.CoreV1().Pods(metav1.NamespaceAll)
 	pages := pager.New(func(ctx context.Context, options metav1.ListOptions) (runtime.Object, error) {
 		page, err := pods.List(ctx, options)
@@ -41,7 +44,7 @@ func newPodInformer(client kubernetes.Interface, resync time.Duration) cache.Sha
 			return nil, err
 		}
 		for i := range page.Items {
-			trimmed, _ := trim.Object(&page.Items[i]) // the error is always nil
+			trimmed, _ := transform(&page.Items[i]) // the error is always nil
 			page.Items[i] = *trimmed.(*corev1.Pod)
 		}
 		return page, nil

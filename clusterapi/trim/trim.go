@@ -19,18 +19,14 @@ import (
 // Object returns obj without the fields that plans and writes do not need. It is a TransformFunc of client-go, so an
 // informer can use it if no other code reads from its cache. It does not modify obj, and the error is always nil.
 //
-// Do not use it with Options.Scheduling or Options.Surge, because their plans read the complete pods and nodes. Do not
-// use it for nodes with Options.CustomizePod, or with an Options.Policy that reads more than the package rollout/policy.
+// With Options.Scheduling or Options.Surge, use [ForScheduling] instead. Use neither for nodes with Options.CustomizePod, nor with an
+// Options.Policy that reads more than the package rollout/policy.
 func Object(obj any) (any, error) {
 	switch o := obj.(type) {
 	case *corev1.Pod:
 		return trimPod(o), nil
 	case *corev1.Node:
-		trimmed := &corev1.Node{TypeMeta: o.TypeMeta, ObjectMeta: minimalMeta(&o.ObjectMeta)}
-		trimmed.CreationTimestamp, trimmed.Labels, trimmed.Spec.Taints = o.CreationTimestamp, o.Labels, o.Spec.Taints
-		trimmed.Status.Conditions, trimmed.Status.NodeInfo.KubeletVersion = nodeConditions(o), o.Status.NodeInfo.KubeletVersion
-		trimmed.Status.DeclaredFeatures = o.Status.DeclaredFeatures // with only the kubelet version, the node would seem to have none
-		return trimmed, nil
+		return trimNode(o), nil
 	case *appsv1.DaemonSet:
 		trimmed := *o
 		trimmed.ManagedFields = nil
@@ -46,6 +42,14 @@ func Object(obj any) (any, error) {
 		return &trimmed, nil
 	}
 	return obj, nil
+}
+
+func trimNode(node *corev1.Node) *corev1.Node {
+	trimmed := &corev1.Node{TypeMeta: node.TypeMeta, ObjectMeta: minimalMeta(&node.ObjectMeta)}
+	trimmed.CreationTimestamp, trimmed.Labels, trimmed.Spec.Taints = node.CreationTimestamp, node.Labels, node.Spec.Taints
+	trimmed.Status.Conditions, trimmed.Status.NodeInfo.KubeletVersion = nodeConditions(node), node.Status.NodeInfo.KubeletVersion
+	trimmed.Status.DeclaredFeatures = node.Status.DeclaredFeatures // with only the kubelet version, the node would seem to have none
+	return trimmed
 }
 
 // nodeConditions returns the conditions that placement.IsShuttingDown and rollouts read.
@@ -100,9 +104,7 @@ func trimPod(pod *corev1.Pod) *corev1.Pod {
 	}
 	trimmed.Generation, trimmed.Spec.NodeName, trimmed.Spec.ReadinessGates = pod.Generation, pod.Spec.NodeName, pod.Spec.ReadinessGates
 	trimmed.Spec.InitContainers, trimmed.Spec.Containers = images(pod.Spec.InitContainers), images(pod.Spec.Containers)
-	if pod.Spec.NodeName == "" && pod.Spec.Affinity != nil {
-		trimmed.Spec.Affinity = &corev1.Affinity{NodeAffinity: pod.Spec.Affinity.NodeAffinity}
-	}
+	trimmed.Spec.Affinity = affinityUntilBound(pod)
 	trimmed.Status.Phase, trimmed.Status.Reason, trimmed.Status.Message = pod.Status.Phase, pod.Status.Reason, pod.Status.Message
 	trimmed.Status.InitContainerStatuses = statuses(pod.Status.InitContainerStatuses)
 	trimmed.Status.ContainerStatuses = statuses(pod.Status.ContainerStatuses)
@@ -112,6 +114,14 @@ func trimPod(pod *corev1.Pod) *corev1.Pod {
 		}
 	}
 	return trimmed
+}
+
+// affinityUntilBound returns the node affinity, which names the node of a pinned pod.
+func affinityUntilBound(pod *corev1.Pod) *corev1.Affinity {
+	if pod.Spec.NodeName != "" || pod.Spec.Affinity == nil {
+		return nil
+	}
+	return &corev1.Affinity{NodeAffinity: pod.Spec.Affinity.NodeAffinity}
 }
 
 // isOtherWorkload reports whether a controller reference names a built-in kind other than DaemonSet and Pod. Custom resources

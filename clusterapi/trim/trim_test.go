@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/daemonplan/daemonplan/clusterapi/trim"
@@ -27,10 +28,10 @@ func TestSamePlans(t *testing.T) {
 		snapshot := gen.Make(gen.Bytes(seed), gen.Options{}).Snapshot
 		want, wantErr := daemonset.Compute(snapshot, options)
 		snapshot.Objects = daemonset.Objects{
-			DaemonSet: trimmed(t, snapshot.Objects.DaemonSet),
-			Nodes:     all(t, snapshot.Objects.Nodes),
-			Pods:      all(t, snapshot.Objects.Pods),
-			Revisions: all(t, snapshot.Objects.Revisions),
+			DaemonSet: transformed(t, trim.Object, snapshot.Objects.DaemonSet),
+			Nodes:     all(t, trim.Object, snapshot.Objects.Nodes),
+			Pods:      all(t, trim.Object, snapshot.Objects.Pods),
+			Revisions: all(t, trim.Object, snapshot.Objects.Revisions),
 		}
 		got, err := daemonset.Compute(snapshot, options)
 		require.Equal(t, wantErr, err)
@@ -54,28 +55,37 @@ func TestControllers(t *testing.T) {
 		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{"app": "a"}, OwnerReferences: []metav1.OwnerReference{
 			{APIVersion: tt.apiVersion, Kind: tt.kind, Name: "a", UID: "1", Controller: &controller},
 		}}}
-		require.Equal(t, tt.kept, trimmed(t, pod).Labels != nil, tt.kind)
+		require.Equal(t, tt.kept, transformed(t, trim.Object, pod).Labels != nil, tt.kind)
 	}
 }
 
-func all[T any](t *testing.T, objects []*T) []*T {
+type transform func(any) (any, error)
+
+func all[T any, P object[T]](t *testing.T, f transform, objects []P) []P {
 	t.Helper()
-	var result []*T
-	for _, object := range objects {
-		result = append(result, trimmed(t, object))
+	var result []P
+	for _, obj := range objects {
+		result = append(result, transformed(t, f, obj))
 	}
 	return result
 }
 
-func trimmed[T any](t *testing.T, object *T) *T {
+type object[T any] interface {
+	*T
+	DeepCopy() *T
+}
+
+func transformed[T any, P object[T]](t *testing.T, f transform, obj P) P {
 	t.Helper()
-	result, err := trim.Object(object)
+	before := P(obj.DeepCopy())
+	result, err := f(obj)
 	require.NoError(t, err)
-	require.IsType(t, object, result)
-	again, err := trim.Object(result)
+	require.IsType(t, obj, result)
+	require.Equal(t, before, obj, "a transform does not modify its argument")
+	again, err := f(result)
 	require.NoError(t, err)
-	require.Equal(t, result, again, "an informer can transform an object twice")
-	return result.(*T)
+	require.True(t, equality.Semantic.DeepEqual(result, again), "an informer can transform an object twice")
+	return result.(P)
 }
 
 // TestDeployTool checks that a rollback can still name the manager of the template.
@@ -86,6 +96,6 @@ func TestDeployTool(t *testing.T) {
 		helm,
 		{Manager: "reporter", Operation: metav1.ManagedFieldsOperationApply, Subresource: "status"},
 	}}}
-	require.Equal(t, []metav1.ManagedFieldsEntry{helm}, trimmed(t, ds).ManagedFields)
+	require.Equal(t, []metav1.ManagedFieldsEntry{helm}, transformed(t, trim.Object, ds).ManagedFields)
 	require.Len(t, ds.ManagedFields, 3)
 }

@@ -63,7 +63,6 @@ func TestMemory(t *testing.T) {
 	c.createOtherPods(5 * nodes)
 	c.compare("other pods", memoryRun{})
 	c.compare("no streaming lists", memoryRun{plainLists: true})
-	t.Logf("with --place-pods: %.0f MiB", c.peak("daemonplan", memoryRun{args: []string{"--place-pods"}}))
 }
 
 // memoryCluster is the fixture of TestMemory.
@@ -79,7 +78,7 @@ type memoryCluster struct {
 type memoryRun struct {
 	update     bool // replace the pod of one DaemonSet on each node
 	plainLists bool // read lists as from an API server that cannot stream them
-	args       []string
+	placePods  bool
 }
 
 func newMemoryCluster(t *testing.T, nodes int) *memoryCluster {
@@ -190,18 +189,26 @@ func (c *memoryCluster) logSizes() {
 // compare measures the programs one after the other.
 func (c *memoryCluster) compare(step string, run memoryRun) {
 	stock := c.peak("stock", run)
-	for _, name := range []string{"daemonplan", "steer"} {
-		peak := c.peak(name, run)
-		c.t.Logf("%-24s %-10s %4.0f MiB, stock %4.0f, ratio %.2f", step, name, peak, stock, peak/stock)
+	check := func(name string, peak, estimate float64) {
+		c.t.Logf("%-24s %-12s %4.0f MiB, stock %4.0f, ratio %.2f", step, name, peak, stock, peak/stock)
 		assert.LessOrEqual(c.t, peak, 0.7*stock, "%s: %s", step, name)
-		assert.LessOrEqual(c.t, peak, c.estimate(), "%s: %s needs more than docs/install.md says", step, name)
+		assert.LessOrEqual(c.t, peak, estimate, "%s: %s needs more than docs/install.md says", step, name)
 	}
+	check("daemonplan", c.peak("daemonplan", run), c.estimate())
+	check("steer", c.peak("steer", run), c.estimate())
+	run.placePods = true
+	check("--place-pods", c.peak("daemonplan", run), c.estimate()+c.estimateForPlacing())
 }
 
-// estimate returns the MiB that the table in docs/install.md gives for the cluster.
+// estimate returns the MiB that the list in docs/install.md gives for the cluster.
 func (c *memoryCluster) estimate() float64 {
 	sets := len(c.daemonSets())
 	return 48 + float64(256*sets+8*c.nodeCount+sets*c.nodeCount/4+18*c.daemonPods+5*c.otherPods)/1024
+}
+
+// estimateForPlacing returns the MiB that docs/install.md adds for --place-pods.
+func (c *memoryCluster) estimateForPlacing() float64 {
+	return float64(c.daemonPods+c.otherPods) * (4 + 0.2*float64(len(c.daemonSets()))) / 1024
 }
 
 // peak runs a program, and returns its peak memory in MiB.
@@ -235,7 +242,10 @@ func (c *memoryCluster) launch(name string, run memoryRun) *controlplane.Process
 	all := append(controllers(), controller{name: "steer", user: steerUser(), args: daemonplanArgs})
 	i := slices.IndexFunc(all, func(s controller) bool { return s.name == name })
 	process := all[i].process(c.t, c.plane, launch{qps: 200})
-	process.Path, process.Env, process.Args = c.programs[name], nil, append(process.Args, run.args...)
+	process.Path, process.Env = c.programs[name], nil
+	if run.placePods {
+		process.Args = append(process.Args, "--place-pods")
+	}
 	if run.plainLists && name == "stock" {
 		process.Args = append(process.Args, "--feature-gates=WatchListClient=false")
 	} else if run.plainLists {
