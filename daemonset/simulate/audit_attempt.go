@@ -11,6 +11,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
+	"github.com/daemonplan/daemonplan/daemonset/internal/recordtext"
 	"github.com/daemonplan/daemonplan/placement"
 	"github.com/daemonplan/daemonplan/rollout"
 )
@@ -30,6 +31,7 @@ type attempt struct {
 	rejected     bool               // whether the revision is rejected
 	orders       int64              // Record.Orders of the newest stored record
 	storedStable string             // the stable revision, if the stored records show that the first plan is no way back
+	recordText   recordtext.Cache
 }
 
 // recordOf returns the record of a revision. It returns false if there is no readable one.
@@ -97,7 +99,10 @@ func specOf(r *appsv1.ControllerRevision) *corev1.PodSpec {
 func (a *attempt) follow(plan daemonset.Plan) {
 	a.failed, a.tolerated, a.chosen = a.Record.Failed, a.Record.Tolerated, len(a.Record.Chosen)
 	for _, c := range plan.Revisions {
-		if record, ok := recordOf(c.Revision); ok && c.Revision.Name == plan.Revision.Name && record.Attempt == plan.Revision.Number {
+		if c.Revision.Name != plan.Revision.Name {
+			continue
+		}
+		if record, err := a.recordText.Parse(c.Revision.Annotations[daemonset.RecordAnnotation]); err == nil && record.Attempt == plan.Revision.Number {
 			a.Record, a.recorded, a.rejected = record, true, a.rejected || a.hasAny(record.Rejected...)
 		}
 	}
