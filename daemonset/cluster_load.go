@@ -33,7 +33,7 @@ func (c *cluster) load(o Objects, allNodes map[string]*corev1.Node) error {
 	c.template = c.ds.podTemplate(c.revision, c.options.Placement)
 	c.unknownFields = slices.Concat(c.history.unknownFields, plain.MarkedFields(c.template.Annotations))
 	c.readPolicy()
-	if allNodes != nil && c.options.Scheduling == nil && !c.rollout.Policy.Rules.KeepStable { // otherwise the matcher does not decide alone
+	if allNodes != nil && !c.rollout.Policy.Rules.KeepStable { // otherwise the matcher does not decide alone
 		c.allNodes = allNodes
 		o.Nodes = slices.DeleteFunc(slices.Clone(o.Nodes), c.omits)
 	}

@@ -85,6 +85,8 @@ func (s *changeSequence) setOptions(seed uint64) {
 		s.options.Scheduling = &fit.Options{}
 	case 9:
 		s.options.Surge = daemonset.SurgeOrReplace
+	case 11:
+		s.options.Scheduling, s.options.Policy = &fit.Options{}, policies(seed/12)
 	case 0, 2, 4, 6, 8, 10:
 		s.options.Policy = policies(seed / 2)
 	}

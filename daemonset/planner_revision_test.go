@@ -13,8 +13,10 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/plantest"
 	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/internal/testing/gen"
+	"github.com/daemonplan/daemonplan/placement/fit"
 )
 
 // TestPlannerRevisions lets a revision appear, change and disappear. Each of these changes affects the plan.
@@ -83,17 +85,38 @@ func requireSamePlan(t *testing.T, p *loadedPlanner, o daemonset.Options) daemon
 
 // TestPlannerMemoryOfExcludedNodes covers one of many DaemonSets that each select a pool.
 func TestPlannerMemoryOfExcludedNodes(t *testing.T) {
+	t.Run("with kube-scheduler", func(t *testing.T) { checkMemoryOfExcludedNodes(t, daemonset.Options{}) })
+	t.Run("without", func(t *testing.T) {
+		checkMemoryOfExcludedNodes(t, daemonset.Options{Scheduling: &fit.Options{}})
+	})
+}
+
+func checkMemoryOfExcludedNodes(t *testing.T, o daemonset.Options) {
+	t.Helper()
 	const nodes = 20_000
 	c := clusterCase(nodes, rollingUpdate(intstr.FromInt32(1), intstr.FromInt32(0)), func(int) (string, bool) { return "", false })
 	c.Snapshot.Objects.DaemonSet.Spec.Template.Spec.NodeSelector = map[string]string{"pool": "gpu"}
 	before := heapSize()
-	p := newLoadedPlanner(t, gen.Case{Snapshot: c.Snapshot})
+	p := newLoadedPlanner(t, gen.Case{Snapshot: c.Snapshot, Options: o})
 	for i := range 1_000 {
 		p.PutNode(&corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: c.Snapshot.Objects.Nodes[i].Name}})
 	}
 	assert.LessOrEqual(t, (heapSize()-before)/nodes, 120.0, "bytes per node")
 
-	p.PutNode(&corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "node-00007", Labels: map[string]string{"pool": "gpu"}}})
-	assert.Len(t, requireSamePlan(t, p, daemonset.Options{}).Creates, 1)
+	p.PutNode(plantest.Node("node-00007", plantest.Label("pool", "gpu"), plantest.Capacity("pods", "110")))
+	assert.Len(t, requireSamePlan(t, p, o).Creates, 1)
 	runtime.KeepAlive(c)
+}
+
+// TestPlannerKeepsNodeThatAnotherPodExcludes frees a host port, which changes neither the node nor a pod of the DaemonSet.
+func TestPlannerKeepsNodeThatAnotherPodExcludes(t *testing.T) {
+	o, ds := daemonset.Options{Scheduling: &fit.Options{}}, plantest.DaemonSet("ops/agent", plantest.HostPort(80))
+	other := plantest.Pod(plantest.DaemonSet("shop/web", plantest.HostPort(80)), "a")
+	s := plantest.Snapshot(ds, plantest.Node("a", plantest.Capacity("pods", "110")))
+	s.Objects.OtherPods = []*corev1.Pod{other}
+	p := newLoadedPlanner(t, gen.Case{Snapshot: s, Options: o})
+	assert.Empty(t, requireSamePlan(t, p, o).Creates)
+
+	p.RemovePod(kube.KeyOf(other))
+	assert.Len(t, requireSamePlan(t, p, o).Creates, 1)
 }

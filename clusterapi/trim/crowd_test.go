@@ -65,6 +65,10 @@ func (c crowd) otherPod(name, node string) *corev1.Pod {
 			RequiredDuringSchedulingIgnoredDuringExecution: &corev1.NodeSelector{NodeSelectorTerms: []corev1.NodeSelectorTerm{pinned}},
 		}}
 	}
+	if c.oneIn(6) {
+		pod.DeletionTimestamp = ptr.To(metav1.Unix(1, 0))
+	}
+	pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: oneOf(c, corev1.ConditionTrue, corev1.ConditionTrue, corev1.ConditionFalse)}}
 	c.fillPod(pod)
 	return pod
 }

@@ -24,7 +24,8 @@ func ForScheduling(obj any) (any, error) {
 
 // withUsage adds to a trimmed pod where it runs, and what it uses there.
 func withUsage(trimmed, pod *corev1.Pod) *corev1.Pod {
-	trimmed.CreationTimestamp, trimmed.Status.Phase = pod.CreationTimestamp, pod.Status.Phase
+	trimmed.CreationTimestamp, trimmed.DeletionTimestamp = pod.CreationTimestamp, pod.DeletionTimestamp
+	trimmed.Status.Phase, trimmed.Status.Conditions = pod.Status.Phase, onlyReady(pod)
 	trimmed.Spec.NodeName, trimmed.Spec.Affinity = pod.Spec.NodeName, affinityUntilBound(pod)
 	if kube.Finished(pod) {
 		return trimmed

@@ -91,7 +91,7 @@ func TestSchedulingKeepsLittleOfAWorkload(t *testing.T) {
 	got := transformed(t, trim.ForScheduling, pod)
 	require.Empty(t, got.Labels)
 	require.Empty(t, got.Spec.Volumes)
-	require.Equal(t, corev1.PodStatus{Phase: corev1.PodRunning}, got.Status)
+	require.Empty(t, got.Status.ContainerStatuses)
 	require.Len(t, got.Spec.Containers, 1)
 	require.Equal(t, "3", got.Spec.Containers[0].Resources.Requests.Cpu().String())
 	require.Equal(t, []corev1.ContainerPort{{Protocol: "TCP", HostIP: "0.0.0.0", HostPort: 443}}, got.Spec.Containers[0].Ports)
@@ -100,12 +100,27 @@ func TestSchedulingKeepsLittleOfAWorkload(t *testing.T) {
 	require.Empty(t, transformed(t, trim.ForScheduling, pod).Spec.Containers, "a finished pod uses nothing")
 }
 
+// TestReplacedWorkloadKeepsItsPort covers the only rule of package fit that asks whether a pod is ready and not terminating.
+func TestReplacedWorkloadKeepsItsPort(t *testing.T) {
+	web := plantest.DaemonSet("shop/web")
+	web.Spec.Template.Spec.Containers[0].Ports = []corev1.ContainerPort{{ContainerPort: 80, HostPort: 80}}
+	own, rival := plantest.Pod(web, "a", plantest.OwnedBy("apps/v1", "ReplicaSet", "web")), plantest.Pod(web, "a", plantest.Named("rival"))
+	rival.Status.Phase = corev1.PodPending
+	decide := func() placement.Decision {
+		pods := all(t, trim.ForScheduling, []*corev1.Pod{own, rival})
+		return fit.NewMatcher(&web.Spec.Template.Spec, fit.Options{}).Decide(plantest.Node("a"), fit.NewOccupancy(pods...), pods[0])
+	}
+	require.Equal(t, placement.Suspend, decide())
+	own.DeletionTimestamp = &own.CreationTimestamp
+	require.Equal(t, placement.Exclude, decide())
+}
+
 func TestSchedulingKeepsLittleOfANode(t *testing.T) {
 	room := corev1.ResourceList{"cpu": resource.MustParse("4")}
 	node := &corev1.Node{Status: corev1.NodeStatus{
 		Capacity: room, Allocatable: room, Images: []corev1.ContainerImage{{Names: []string{"web"}}},
-		Conditions: []corev1.NodeCondition{{Type: corev1.NodeDiskPressure, Message: "text", LastHeartbeatTime: metav1.Unix(1, 0)}},
+		Conditions: []corev1.NodeCondition{{Type: corev1.NodeReady, Message: "text", LastHeartbeatTime: metav1.Unix(2, 0), LastTransitionTime: metav1.Unix(1, 0)}},
 	}}
-	want := corev1.NodeStatus{Allocatable: room, Conditions: []corev1.NodeCondition{{Type: corev1.NodeDiskPressure}}}
+	want := corev1.NodeStatus{Allocatable: room, Conditions: []corev1.NodeCondition{{Type: corev1.NodeReady, LastTransitionTime: metav1.Unix(1, 0)}}}
 	require.Equal(t, want, transformed(t, trim.ForScheduling, node).Status)
 }

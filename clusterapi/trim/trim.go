@@ -108,12 +108,16 @@ func trimPod(pod *corev1.Pod) *corev1.Pod {
 	trimmed.Status.Phase, trimmed.Status.Reason, trimmed.Status.Message = pod.Status.Phase, pod.Status.Reason, pod.Status.Message
 	trimmed.Status.InitContainerStatuses = statuses(pod.Status.InitContainerStatuses)
 	trimmed.Status.ContainerStatuses = statuses(pod.Status.ContainerStatuses)
-	for _, c := range pod.Status.Conditions {
-		if c.Type == corev1.PodReady {
-			trimmed.Status.Conditions = append(trimmed.Status.Conditions, c)
-		}
-	}
+	trimmed.Status.Conditions = onlyReady(pod)
 	return trimmed
+}
+
+// onlyReady returns the Ready condition of a pod as a list.
+func onlyReady(pod *corev1.Pod) []corev1.PodCondition {
+	if ready := kube.PodCondition(pod, corev1.PodReady); ready != nil {
+		return []corev1.PodCondition{*ready}
+	}
+	return nil
 }
 
 // affinityUntilBound returns the node affinity, which names the node of a pinned pod.

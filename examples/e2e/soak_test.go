@@ -50,10 +50,11 @@ func TestSoak(t *testing.T) {
 			m.waitForSoakDaemonSets(nodes / groups)
 		})
 	})
-	// Both controllers drop events that they cannot send in time, so the number of events differs between runs. The
-	// controller that reacts faster writes the status more often, because fewer changes happen between two syncs.
+	// Both controllers drop events that they cannot send in time, so the number of events differs between runs.
 	events := []string{"create events", "patch events"}
-	assert.LessOrEqual(t, totalCalls(own, events...), totalCalls(stock, events...)*125/100, "API calls without events")
+	ratio := float64(totalCalls(own, events...)) / float64(totalCalls(stock, events...))
+	t.Logf("API calls without events: %.2f of the stock controller", ratio)
+	assert.LessOrEqual(t, ratio, 0.95, "API calls without events")
 	for i := range own {
 		assert.LessOrEqual(t, own[i].peak, stock[i].peak, "peak memory in phase %s", own[i].phase)
 	}

@@ -3,6 +3,7 @@ package command_test
 import (
 	"bytes"
 	"fmt"
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -10,6 +11,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -98,6 +100,12 @@ func TestPlacePods(t *testing.T) {
 	require.Len(t, pods(t, client, "agent"), 1)
 	assert.Equal(t, "free", pods(t, client, "agent")[0].Spec.NodeName)
 	assert.Equal(t, []string{"No pod can be placed on node full: pods: 1 requested, 0 free of 0"}, events(t, client)["FailedPlacement"])
+}
+
+func TestStatusDelay(t *testing.T) {
+	cfg, err := command.Connect(command.Controller(), []string{"--server=http://127.0.0.1:1"}, t.TempDir(), io.Discard)
+	require.NoError(t, err)
+	assert.Equal(t, time.Second, cfg.Driver.StatusDelay)
 }
 
 func TestExitStatus(t *testing.T) {

@@ -3,6 +3,7 @@ package agents
 import (
 	"encoding/json"
 	"errors"
+	"time"
 	"fmt"
 
 	"github.com/daemonplan/daemonplan/clusterapi"
@@ -37,7 +38,7 @@ func NewManager(config *rest.Config, options ctrl.Options) (ctrl.Manager, error)
 		return nil, err
 	}
 	_, err = controllerruntime.SetupWithManager(mgr, controllerruntime.Options{
-		Name: "nodeagent", Owner: &NodeAgent{}, Driver: clusterapi.Config{Options: PlanOptions()},
+		Name: "nodeagent", Owner: &NodeAgent{}, Driver: clusterapi.Config{Options: PlanOptions(), StatusDelay: time.Second},
 	})
 	return mgr, err
 }

@@ -5,7 +5,9 @@ package integrationsuite
 import (
 	"context"
 	"log/slog"
+	"time"
 
+	"github.com/daemonplan/daemonplan/clusterapi"
 	"github.com/daemonplan/daemonplan/clusterapi/clientgo"
 	"github.com/go-logr/logr"
 	appsinformers "k8s.io/client-go/informers/apps/v1"
@@ -15,7 +17,7 @@ import (
 	"k8s.io/klog/v2"
 )
 
-// DaemonSetsController runs the controller of package clientgo with its default settings.
+// DaemonSetsController runs the controller of package clientgo with its default settings, and the status delay of the program.
 type DaemonSetsController struct{ client kubernetes.Interface }
 
 // NewDaemonSetsController uses only the client, because the controller creates its own informers and backoff.
@@ -35,7 +37,7 @@ func NewDaemonSetsController( //nolint:revive // the stock function has the same
 // default number.
 func (c *DaemonSetsController) Run(ctx context.Context, _ int) {
 	logger := klog.FromContext(ctx)
-	controller, err := clientgo.New(clientgo.Config{Client: c.client, Logger: slog.New(logr.ToSlogHandler(logger))})
+	controller, err := clientgo.New(clientgo.Config{Client: c.client, Driver: clusterapi.Config{StatusDelay: time.Second}, Logger: slog.New(logr.ToSlogHandler(logger))})
 	if err == nil {
 		err = controller.Run(ctx)
 	}
