@@ -55,8 +55,8 @@ type Options struct {
 // The cache of the manager must contain all nodes, and all pods and ControllerRevisions in the namespaces of the DaemonSets. If a
 // selector hides a pod, the controller creates another one. Pull pods have none of the labels of the template.
 //
-// The cache needs less memory if it transforms pods, nodes, DaemonSets and ControllerRevisions with trim.Object. All
-// controllers of the manager share this cache, so use trim.Object only if the others need no more than it keeps.
+// The cache needs less memory if it transforms pods, nodes, DaemonSets and ControllerRevisions with package trim. All
+// controllers of the manager share this cache, so trim it only if the others need no more than it keeps.
 func SetupWithManager(mgr manager.Manager, options Options) (*clusterapi.Driver, error) {
 	options.Name = cmp.Or(options.Name, DefaultName)
 	if options.Driver.API != nil {
