@@ -51,7 +51,7 @@ type Config struct {
 	// would wake every watcher of DaemonSets. A second is a good value; zero or less means that no write waits.
 	//
 	// A write never waits if it changes observedGeneration or a condition, if it shows that a rollout is complete, or if another
-	// write of the sync has failed. Result.Writes lists a waiting write as skipped. The caller must sync again after
+	// write of the sync has failed. Result.Writes omits a write that waits. The caller must sync again after
 	// Result.RequeueAfter, as a Runner does, and that sync writes the latest counts.
 	StatusDelay time.Duration
 

@@ -110,7 +110,7 @@ const (
 	Done        Outcome = "done"
 	AlreadyDone Outcome = "already done" // the cluster already had the wanted state
 	Failed      Outcome = "failed"       // the next sync tries again
-	Skipped     Outcome = "skipped"      // not sent, left to a later sync, or not needed because the namespace is terminating or the pod has changed
+	Skipped     Outcome = "skipped"      // not sent, or not needed because the namespace is terminating or the pod has changed
 )
 
 // ApplyError is a write that failed.

@@ -38,8 +38,8 @@ type RunnerOptions struct {
 	// up to MaxRetryDelay. Zero means DefaultBaseRetryDelay and DefaultMaxRetryDelay.
 	BaseRetryDelay, MaxRetryDelay time.Duration
 
-	// Cooldown is the shortest time between two syncs of a DaemonSet. It combines the effects of many events,
-	// so that the Driver writes the status less often. Zero means no cooldown.
+	// Cooldown is the shortest time between two syncs of a DaemonSet. It combines the effects of many events, and
+	// delays all writes. Config.StatusDelay delays only the status. Zero means no cooldown.
 	Cooldown time.Duration
 
 	// OnSync is called after every sync, before the next sync of the same DaemonSet. If it is nil, nothing is called.

@@ -46,7 +46,7 @@ type state struct {
 	retryAt         time.Time // when the API server accepts writes again
 	retryGeneration int64     // generation of the DaemonSet that the delay is for
 
-	staleSince time.Time // since when plans have had other counts than the stored status; only Apply uses it, without Driver.mu
+	staleSince time.Time // since when plans have had other counts than the stored status; guarded by lock, not by Driver.mu
 
 	invalidAt         time.Time // of the last InvalidSpec event
 	invalidGeneration int64     // that this event is about

@@ -29,8 +29,7 @@ func (a *applier) applyStatus(ctx context.Context, conditions []appsv1.DaemonSet
 		return true
 	}
 	if wait := a.statusWait(&ds.Status, staleSince); wait > 0 {
-		a.state.staleSince, w.Outcome = staleSince, Skipped
-		a.result.Writes = append(a.result.Writes, w)
+		a.state.staleSince = staleSince
 		a.result.requeueWithin(wait)
 		return true
 	}

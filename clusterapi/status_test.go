@@ -47,7 +47,7 @@ func (w *testCluster) requireStatusWaits(wait time.Duration) {
 	before := w.daemonSet().Status
 	result, err := w.sync()
 	require.NoError(w, err)
-	require.Equal(w, []clusterapi.Outcome{clusterapi.Skipped}, outcomes(result, clusterapi.UpdateStatus))
+	require.Empty(w, outcomes(result, clusterapi.UpdateStatus))
 	require.Equal(w, wait, result.RequeueAfter)
 	require.Equal(w, before, w.daemonSet().Status)
 }
@@ -92,6 +92,7 @@ func TestCountsThatReturnAreNotWritten(t *testing.T) {
 	result, err := w.sync()
 	require.NoError(t, err)
 	require.Empty(t, outcomes(result, clusterapi.UpdateStatus))
+	require.Zero(t, result.RequeueAfter)
 
 	w.cluster.Run(time.Minute)
 	w.joinNode(4)

@@ -87,7 +87,7 @@ func (c crowd) fillPod(pod *corev1.Pod) {
 	if c.oneIn(8) {
 		status.Conditions = append(status.Conditions, corev1.PodCondition{Type: corev1.PodResizePending, Reason: corev1.PodReasonInfeasible})
 	}
-	if c.oneIn(2) {
+	if c.oneIn(6) {
 		status.ExtendedResourceClaimStatus = &corev1.PodExtendedResourceClaimStatus{RequestMappings: []corev1.ContainerExtendedResourceRequest{{ResourceName: gpu}}}
 	}
 }

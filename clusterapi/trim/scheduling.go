@@ -1,6 +1,8 @@
 package trim
 
 import (
+	"slices"
+
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/daemonplan/daemonplan/internal/kube"
@@ -10,11 +12,14 @@ import (
 // ForScheduling is [Object] for a cache whose readers also ask where pods fit: a Driver with Options.Scheduling or Options.Surge, or
 // a scheduler that uses package placement/fit. It also keeps what each pod uses, and what each node offers.
 //
-// The first container of a pod has the requests and host ports of the whole pod; see [fit.Usage]. Such a pod can be added to an
-// Occupancy, but it lacks the fields from which fit.NewMatcher would learn what the pod needs.
+// The first container of a pod has the requests and host ports of the whole pod. Such a pod can be added to an Occupancy, but it
+// lacks the fields from which fit.NewMatcher would learn what the pod needs. A pod with an extended resource from a device class stays complete.
 func ForScheduling(obj any) (any, error) {
 	switch o := obj.(type) {
 	case *corev1.Pod:
+		if o.Status.ExtendedResourceClaimStatus != nil { // fit reads both its requests and those of its spec
+			return o, nil
+		}
 		return withUsage(trimPod(o), o), nil
 	case *corev1.Node:
 		return withRoom(trimNode(o), o), nil
@@ -30,14 +35,28 @@ func withUsage(trimmed, pod *corev1.Pod) *corev1.Pod {
 	if kube.Finished(pod) {
 		return trimmed
 	}
-	usage := fit.Usage(pod)
-	trimmed.Spec.Volumes, trimmed.Status.ExtendedResourceClaimStatus = usage.Volumes, pod.Status.ExtendedResourceClaimStatus
-	if containers := trimmed.Spec.Containers; len(containers) > 0 {
-		containers[0].Resources, containers[0].Ports = usage.Containers[0].Resources, usage.Containers[0].Ports
-	} else {
-		trimmed.Spec.Containers = usage.Containers
+	if len(trimmed.Spec.Containers) == 0 {
+		trimmed.Spec.Containers = make([]corev1.Container, 1)
 	}
+	first := &trimmed.Spec.Containers[0]
+	first.Resources.Requests, first.Ports = fit.PodRequests(pod), hostPorts(&pod.Spec)
+	trimmed.Spec.HostNetwork, trimmed.Spec.Volumes = pod.Spec.HostNetwork, kube.WithoutLocalVolumes(pod.Spec.Volumes)
 	return trimmed
+}
+
+// hostPorts returns the ports that a running pod takes on its node.
+func hostPorts(spec *corev1.PodSpec) (ports []corev1.ContainerPort) {
+	sidecars := slices.DeleteFunc(slices.Clone(spec.InitContainers), func(c corev1.Container) bool {
+		return c.RestartPolicy == nil || *c.RestartPolicy != corev1.ContainerRestartPolicyAlways
+	})
+	for _, c := range slices.Concat(spec.Containers, sidecars) {
+		for _, port := range c.Ports {
+			if port.HostPort != 0 || spec.HostNetwork {
+				ports = append(ports, port)
+			}
+		}
+	}
+	return ports
 }
 
 // withRoom adds to a trimmed node what decides whether a pod fits there.

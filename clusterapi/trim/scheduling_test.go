@@ -94,7 +94,7 @@ func TestSchedulingKeepsLittleOfAWorkload(t *testing.T) {
 	require.Empty(t, got.Status.ContainerStatuses)
 	require.Len(t, got.Spec.Containers, 1)
 	require.Equal(t, "3", got.Spec.Containers[0].Resources.Requests.Cpu().String())
-	require.Equal(t, []corev1.ContainerPort{{Protocol: "TCP", HostIP: "0.0.0.0", HostPort: 443}}, got.Spec.Containers[0].Ports)
+	require.Equal(t, []corev1.ContainerPort{{ContainerPort: 8443, HostPort: 443}}, got.Spec.Containers[0].Ports)
 
 	pod.Status.Phase = corev1.PodSucceeded
 	require.Empty(t, transformed(t, trim.ForScheduling, pod).Spec.Containers, "a finished pod uses nothing")

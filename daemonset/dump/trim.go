@@ -9,6 +9,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
 // trim removes the fields that take most of the memory of a dump, and that the library does not read.
@@ -72,13 +74,7 @@ func trimSpec(spec *corev1.PodSpec) {
 			}
 		}
 	}
-	var disks []corev1.Volume
-	for _, v := range spec.Volumes {
-		if v.Projected == nil && v.ConfigMap == nil && v.Secret == nil && v.DownwardAPI == nil && v.EmptyDir == nil && v.HostPath == nil {
-			disks = append(disks, v)
-		}
-	}
-	spec.Volumes, spec.EphemeralContainers = disks, nil
+	spec.Volumes, spec.EphemeralContainers = kube.WithoutLocalVolumes(spec.Volumes), nil
 }
 
 // share replaces the lists and maps of a spec with those of an equal spec, so that the pods of a workload share their memory.

@@ -38,6 +38,16 @@ func IsPodLevel(name corev1.ResourceName) bool {
 	return name == corev1.ResourceCPU || name == corev1.ResourceMemory || strings.HasPrefix(string(name), corev1.ResourceHugePagesPrefix)
 }
 
+// WithoutLocalVolumes returns the volumes that can decide where a pod fits. It leaves out the usual ones that need no disk.
+func WithoutLocalVolumes(volumes []corev1.Volume) (kept []corev1.Volume) {
+	for _, v := range volumes {
+		if v.Projected == nil && v.ConfigMap == nil && v.Secret == nil && v.DownwardAPI == nil && v.EmptyDir == nil && v.HostPath == nil {
+			kept = append(kept, v)
+		}
+	}
+	return kept
+}
+
 // Field follows a path such as ".Spec.PodNetwork" through structs and pointers. It reads fields that the lowest supported k8s.io/api
 // lacks. The result is not valid if this version lacks a field, or a pointer is nil.
 func Field(object any, path string) reflect.Value {

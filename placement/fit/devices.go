@@ -38,5 +38,5 @@ func (a amount) isClaimedBy(pod *corev1.Pod) bool {
 	mapped := slices.ContainsFunc(pod.Status.ExtendedResourceClaimStatus.RequestMappings, func(r corev1.ContainerExtendedResourceRequest) bool {
 		return r.ResourceName == string(a.name)
 	})
-	return mapped && valueOf(a.name, podRequests(pod)[a.name]) >= a.value
+	return mapped && valueOf(a.name, Requests(&pod.Spec)[a.name]) >= a.value
 }

@@ -68,7 +68,7 @@ func (o *Occupancy) Add(pod *corev1.Pod) {
 		uid:       pod.UID,
 		pending:   isPending(pod),
 		created:   pod.CreationTimestamp,
-		requests:  amountsOf(podRequests(pod)),
+		requests:  amountsOf(PodRequests(pod)),
 		ports:     hostPorts(&pod.Spec),
 		disks:     disksOf(pod.Spec.Volumes, pod.Namespace, pod.Name),
 	})

@@ -17,12 +17,12 @@ func Requests(spec *corev1.PodSpec) corev1.ResourceList {
 	if spec == nil {
 		spec = &corev1.PodSpec{}
 	}
-	return podRequests(&corev1.Pod{Spec: *spec})
+	return PodRequests(&corev1.Pod{Spec: *spec})
 }
 
-// podRequests returns the requests of pod. While the kubelet resizes a pod in place, its status can
-// increase them.
-func podRequests(pod *corev1.Pod) corev1.ResourceList {
+// PodRequests is [Requests] for a pod that exists, as an [Occupancy] counts it. While the kubelet resizes a pod in place, its status can
+// change the result.
+func PodRequests(pod *corev1.Pod) corev1.ResourceList {
 	requests := containerRequests(&pod.Spec, kube.ContainerRequests)
 	podLevel := podLevelRequests(pod.Spec.Resources, requests)
 	add(requests, kube.DeviceRequests(&pod.Status))

@@ -132,6 +132,14 @@ func TestResize(t *testing.T) {
 	}
 }
 
+func TestPodRequests(t *testing.T) {
+	pod := container("web", "cpu", "1")
+	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: pod.Spec.Containers[0].Name, AllocatedResources: list("cpu", "2")}}
+	ofPod, ofSpec := fit.PodRequests(pod), fit.Requests(&pod.Spec)
+	assert.Equal(t, "2", ofPod.Cpu().String(), "the container has yet to shrink")
+	assert.Equal(t, "1", ofSpec.Cpu().String())
+}
+
 // The kubelet includes the overhead of a RuntimeClass in the totals that it reports.
 func TestOverheadCountsOnce(t *testing.T) {
 	totals := func(cpu string) corev1.PodStatus {

@@ -11,10 +11,12 @@ import (
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
-// maxStored is how many bytes of annotations an API server stores. Only rollout.ParseRecord decides about a longer text.
+// maxStored is how many bytes of annotations an API server stores. A longer text is parsed as a whole, because without its lists it
+// could pass the size limit of rollout.ParseRecord.
 const maxStored = 256 << 10
 
-// placeholder is the JSON of a record's only list, if that is Chosen with the digest zero. No string can contain it, because of its quotes.
+// placeholder is the JSON of one short list. Format marshals the record with this list, and replaces it with the JSON of the real ones.
+// No string can contain it, because JSON escapes quotes.
 const placeholder = `,"chosen":["AAAAAAAA"]`
 
 // Cache remembers the lists of the last record that it has parsed. That changes no result: Parse is rollout.ParseRecord, and Format
