@@ -82,6 +82,8 @@ func (d *Driver) begin(key types.NamespacedName) (*state, error) {
 			names:    map[string]string{},
 			setbacks: map[Write]setback{},
 			noRecord: d.cfg.Options.NoRecord,
+
+			staleSince: time.Unix(0, 0), // the counts can have waited in an earlier leader
 		}
 		d.daemonSets[key] = s
 	}

@@ -43,10 +43,10 @@ func (a *applier) applyStatus(ctx context.Context, conditions []appsv1.DaemonSet
 // statusWait returns how much longer the write of a status can wait; see Config.StatusDelay.
 func (a *applier) statusWait(status *appsv1.DaemonSetStatus, staleSince time.Time) time.Duration {
 	stored, waited := &a.daemonSet.Status, a.cfg.Now().Sub(staleSince)
-	onlyCounts := status.ObservedGeneration == stored.ObservedGeneration && equality.Semantic.DeepEqual(status.Conditions, stored.Conditions)
+	starts := status.ObservedGeneration != stored.ObservedGeneration || stored.DesiredNumberScheduled == 0
 	completes := isComplete(status) && !isComplete(stored)
 	failed := a.result.errors() != nil // the caller then ignores RequeueAfter
-	if !onlyCounts || completes || failed || waited < 0 {
+	if starts || completes || failed || waited < 0 || !equality.Semantic.DeepEqual(status.Conditions, stored.Conditions) {
 		return 0
 	}
 	return a.cfg.StatusDelay - waited

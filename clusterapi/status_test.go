@@ -108,6 +108,22 @@ func TestNewGenerationDoesNotWait(t *testing.T) {
 	require.EqualValues(t, 2, w.daemonSet().Status.ObservedGeneration)
 }
 
+// TestFirstNodeDoesNotWait covers a script that labels a node and runs "kubectl rollout status". Without nodes, a rollout counts as complete.
+func TestFirstNodeDoesNotWait(t *testing.T) {
+	w := newTestCluster(t, 0, withStatusDelay)
+	w.runUntilIdle()
+	w.joinNode(0)
+	w.requireStatusWritten(1)
+}
+
+func TestNextLeaderDoesNotWaitAgain(t *testing.T) {
+	w := newCompleteCluster(t, withStatusDelay)
+	w.joinNode(3)
+	w.requireStatusWaits(time.Second)
+	w.restart(withStatusDelay)
+	w.requireStatusWritten(4)
+}
+
 // TestChangedConditionDoesNotWait pauses an update with an annotation, so that the generation stays the same.
 func TestChangedConditionDoesNotWait(t *testing.T) {
 	w := newRecordCluster(t, "canary: {nodes: 1}", withStatusDelay)
@@ -157,6 +173,7 @@ func TestCountsDoNotWaitForClockThatWasSetBack(t *testing.T) {
 	w.restart(withStatusDelay, func(cfg *clusterapi.Config) {
 		cfg.Now = func() time.Time { return w.cluster.Now().Add(offset) }
 	})
+	w.runUntilIdle()
 	w.leaveNode(2)
 	w.requireStatusWaits(time.Second)
 	offset = -time.Hour

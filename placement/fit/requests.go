@@ -21,8 +21,11 @@ func Requests(spec *corev1.PodSpec) corev1.ResourceList {
 }
 
 // PodRequests is [Requests] for a pod that exists, as an [Occupancy] counts it. While the kubelet resizes a pod in place, its status can
-// change the result.
+// change the result. A nil pod means an empty one.
 func PodRequests(pod *corev1.Pod) corev1.ResourceList {
+	if pod == nil {
+		pod = &corev1.Pod{}
+	}
 	requests := containerRequests(&pod.Spec, kube.ContainerRequests)
 	podLevel := podLevelRequests(pod.Spec.Resources, requests)
 	add(requests, kube.DeviceRequests(&pod.Status))

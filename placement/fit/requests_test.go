@@ -138,6 +138,7 @@ func TestPodRequests(t *testing.T) {
 	ofPod, ofSpec := fit.PodRequests(pod), fit.Requests(&pod.Spec)
 	assert.Equal(t, "2", ofPod.Cpu().String(), "the container has yet to shrink")
 	assert.Equal(t, "1", ofSpec.Cpu().String())
+	assert.Equal(t, fit.Requests(nil), fit.PodRequests(nil))
 }
 
 // The kubelet includes the overhead of a RuntimeClass in the totals that it reports.
