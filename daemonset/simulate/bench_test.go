@@ -65,6 +65,7 @@ func BenchmarkRollout(b *testing.B) {
 		{"recommended", recommended},
 		{"sick", recommended},
 		{"steps", "steps: [1, 10%, 50%], bakeTime: 10m, maxFailed: {pods: 1, deadline: 5m}"},
+		{"prePullSteps", "steps: [1, 10%, 50%], bakeTime: 10m, maxFailed: {pods: 1, deadline: 5m}, prePull: true"},
 		{"waves", "waves: [{matchLabels: {topology.kubernetes.io/zone: zone-b}}], bakeTime: 24h"},
 		{"zones", "perGroup: {nodeLabel: topology.kubernetes.io/zone, maxUnavailable: 1}, keepStable: true"},
 		{"prePull", recommended + ", prePull: true"},
