@@ -56,7 +56,7 @@ func prefetchStatuses(nodes []*node) {
 	sum := 0
 	for _, n := range nodes {
 		for i := range n.pods {
-			sum += len(n.pods[i].obj.Status.InitContainerStatuses) + cap(n.pods[i].obj.Status.ContainerStatuses)
+			sum += len(n.pods[i].obj.Status.InitContainerStatuses) + cap(n.pods[i].obj.Status.ContainerStatuses) + len(n.pods[i].obj.Labels)
 		}
 		if n.obj != nil {
 			sum += len(n.obj.Status.Conditions) + n.obj.CreationTimestamp.Nanosecond()
@@ -64,6 +64,7 @@ func prefetchStatuses(nodes []*node) {
 	}
 	for _, n := range nodes {
 		for i := range n.pods {
+			sum += len(hashOf(n.pods[i].obj.Labels))
 			for j, containers := 0, n.pods[i].obj.Status.ContainerStatuses; j < len(containers); j++ {
 				sum += int(containers[j].RestartCount) + toInt(containers[j].State.Waiting != nil)
 			}

@@ -47,7 +47,7 @@ func (s *observed) isUnwell(p *Pod) bool {
 // podSharesOutage reports whether the updated pod is unwell while old pods are, or within a deadline after that.
 func (s *weighed) podSharesOutage() bool {
 	r := &s.attempt.Record
-	isRecent := !r.Disturbed.IsZero() || !s.hasCome(r.Recovered.Add(s.deadline()))
+	isRecent := !r.Disturbed.IsZero() || !r.Recovered.IsZero() && !s.hasCome(r.Recovered.Add(s.deadline()))
 	return isRecent && s.works() && s.updated != nil && !s.wasSick() && !s.evidence.isExcuse() && s.evidence != failedAnalysis && s.isUnwell(s.updated)
 }
 

@@ -128,8 +128,9 @@ func allTerms(functions []func(*corev1.Node, []Pod, time.Time) Terms) func(*core
 	}
 	return func(node *corev1.Node, pods []Pod, now time.Time) (all Terms) {
 		for _, f := range functions {
-			terms := f(node, pods, now)
-			all.add(&terms)
+			if terms := f(node, pods, now); terms != (Terms{}) { // most functions say nothing about most nodes
+				all.add(&terms)
+			}
 		}
 		return all
 	}
