@@ -20,7 +20,7 @@ type Policy struct {
 	// ones. The caller can keep the terms until the node, its pods or the record change, or until Terms.Until.
 	//
 	// The function can read all of Attempt.Record, so each change of the record calls it again for every node. With Rules.MaxFailed,
-	// the record changes every few minutes, and the simulation of a large update then takes minutes instead of seconds. To avoid
+	// the record changes every few minutes, and the simulation of a large update then takes many times as long. To avoid
 	// that, wrap the function in [WithoutRecord]. The record then counts only if it changes the results of the methods of Attempt.
 	Node func(node *corev1.Node, pods []Pod, now time.Time) Terms
 	// Update returns the limits for the whole update.
