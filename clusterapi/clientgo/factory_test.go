@@ -89,7 +89,7 @@ func TestCachesForScheduling(t *testing.T) {
 	require.NoError(t, stop())
 	require.Equal(t, "b", fake.List[*corev1.Pod](server.Cluster, agent.Namespace)[0].Spec.NodeName)
 
-	server.Cluster.Run(time.Hour) // the Driver no longer waits for its writes
+	server.Run(time.Hour) // the Driver no longer waits for its writes
 	observation, err := controller.Driver().Observe(t.Context(), agent)
 	require.NoError(t, err)
 	others := observation.Snapshot().Objects.OtherPods
