@@ -8,6 +8,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
@@ -103,7 +104,10 @@ func TestPlacePods(t *testing.T) {
 }
 
 func TestStatusDelay(t *testing.T) {
-	cfg, err := command.Connect(command.Controller(), []string{"--server=http://127.0.0.1:1"}, t.TempDir(), io.Discard)
+	t.Setenv("KUBECONFIG", filepath.Join(t.TempDir(), "none"))
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "{}") }))
+	defer server.Close()
+	cfg, err := command.Connect(command.Controller(), []string{"--server=" + server.URL}, t.TempDir(), io.Discard)
 	require.NoError(t, err)
 	assert.Equal(t, time.Second, cfg.Driver.StatusDelay)
 }
