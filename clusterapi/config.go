@@ -50,8 +50,8 @@ type Config struct {
 	// StatusDelay is how long a status write can wait if it changes only counts. One write then replaces several, each of which
 	// would wake every watcher of DaemonSets. A second is a good value; zero or less means that no write waits.
 	//
-	// A write never waits if it starts a rollout, with a new observedGeneration or the first node, or if it makes an incomplete status
-	// complete. Neither does it if a condition changes, if another write of the sync has failed, or in the first sync of a DaemonSet.
+	// These writes never wait: one with a new observedGeneration, with the first node or with a changed condition, and one that
+	// completes a rollout. The status is also written at once in the first sync of a DaemonSet, and if another write of the sync has failed.
 	//
 	// Result.Writes omits a write that waits. The caller must sync again after Result.RequeueAfter, as a Runner does, and that sync
 	// writes the latest counts.

@@ -30,13 +30,7 @@ func newCompleteCluster(t *testing.T, configure ...func(*clusterapi.Config)) *te
 	return w
 }
 
-func (w *testCluster) joinNode(i int) {
-	w.Helper()
-	_, err := fake.Create(w.cluster, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: nodeName(i)}})
-	require.NoError(w, err)
-}
-
-func (w *testCluster) leaveNode(i int) {
+func (w *testCluster) deleteNode(i int) {
 	w.Helper()
 	require.NoError(w, fake.Delete[*corev1.Node](w.cluster, types.NamespacedName{Name: nodeName(i)}, metav1.DeleteOptions{}))
 }
@@ -63,45 +57,45 @@ func (w *testCluster) requireStatusWritten(desired int) {
 func TestCountsDoNotWaitByDefault(t *testing.T) {
 	for _, delay := range []time.Duration{0, -time.Second} {
 		w := newCompleteCluster(t, func(cfg *clusterapi.Config) { cfg.StatusDelay = delay })
-		w.joinNode(3)
+		w.addNode(3)
 		w.requireStatusWritten(4)
 	}
 }
 
 func TestCountsWaitFromTheirFirstChange(t *testing.T) {
 	w := newCompleteCluster(t, withStatusDelay)
-	w.joinNode(3)
+	w.addNode(3)
 	w.requireStatusWaits(time.Second)
 	require.Len(t, w.pods(), 4, "pods never wait")
 
 	w.cluster.Run(700 * time.Millisecond)
-	w.joinNode(4)
+	w.addNode(4)
 	w.requireStatusWaits(300 * time.Millisecond)
 	w.cluster.Run(300 * time.Millisecond)
 	w.requireStatusWritten(5)
 
-	w.joinNode(5)
+	w.addNode(5)
 	w.requireStatusWaits(time.Second)
 }
 
 func TestCountsThatReturnAreNotWritten(t *testing.T) {
 	w := newCompleteCluster(t, withStatusDelay)
-	w.joinNode(3)
+	w.addNode(3)
 	w.requireStatusWaits(time.Second)
-	w.leaveNode(3)
+	w.deleteNode(3)
 	result, err := w.sync()
 	require.NoError(t, err)
 	require.Empty(t, outcomes(result, clusterapi.UpdateStatus))
 	require.Zero(t, result.RequeueAfter)
 
 	w.cluster.Run(time.Minute)
-	w.joinNode(4)
+	w.addNode(4)
 	w.requireStatusWaits(time.Second)
 }
 
 func TestNewGenerationDoesNotWait(t *testing.T) {
 	w := newCompleteCluster(t, withStatusDelay)
-	w.joinNode(3)
+	w.addNode(3)
 	w.requireStatusWaits(time.Second)
 	w.update("v2")
 	w.requireStatusWritten(4)
@@ -112,13 +106,13 @@ func TestNewGenerationDoesNotWait(t *testing.T) {
 func TestFirstNodeDoesNotWait(t *testing.T) {
 	w := newTestCluster(t, 0, withStatusDelay)
 	w.runUntilIdle()
-	w.joinNode(0)
+	w.addNode(0)
 	w.requireStatusWritten(1)
 }
 
 func TestNextLeaderDoesNotWaitAgain(t *testing.T) {
 	w := newCompleteCluster(t, withStatusDelay)
-	w.joinNode(3)
+	w.addNode(3)
 	w.requireStatusWaits(time.Second)
 	w.restart(withStatusDelay)
 	w.requireStatusWritten(4)
@@ -144,7 +138,7 @@ func TestCompletionDoesNotWait(t *testing.T) {
 	require.EqualValues(t, 3, w.daemonSet().Status.UpdatedNumberScheduled)
 	require.Equal(t, 2, w.count(clusterapi.UpdateStatus, clusterapi.Done), "one for the generation, and one for the end")
 
-	w.leaveNode(2)
+	w.deleteNode(2)
 	w.requireStatusWaits(time.Hour) // the rollout was complete before
 }
 
@@ -152,13 +146,13 @@ func TestCompletionDoesNotWait(t *testing.T) {
 func TestCountsDoNotWaitAfterError(t *testing.T) {
 	w := newCompleteCluster(t, withStatusDelay)
 	w.client.Inject(fake.Fault{Call: fake.CreatePod, Err: errWebhook})
-	w.joinNode(3)
+	w.addNode(3)
 	w.requireStatusWritten(4)
 }
 
 func TestFailedStatusWriteDoesNotWaitAgain(t *testing.T) {
 	w := newCompleteCluster(t, withStatusDelay)
-	w.leaveNode(2)
+	w.deleteNode(2)
 	w.requireStatusWaits(time.Second)
 	w.cluster.Run(time.Second)
 	w.client.Inject(fake.Fault{Call: fake.UpdateDaemonSetStatus, Times: 2, Err: errWebhook})
@@ -174,7 +168,7 @@ func TestCountsDoNotWaitForClockThatWasSetBack(t *testing.T) {
 		cfg.Now = func() time.Time { return w.cluster.Now().Add(offset) }
 	})
 	w.runUntilIdle()
-	w.leaveNode(2)
+	w.deleteNode(2)
 	w.requireStatusWaits(time.Second)
 	offset = -time.Hour
 	w.requireStatusWritten(2)
@@ -219,7 +213,7 @@ func writesDuringChanges(t *testing.T, seed uint64, delay time.Duration) int {
 		switch pods := w.pods(); {
 		case step >= 300:
 		case random.IntN(30) == 0:
-			w.joinNode(step + 3)
+			w.addNode(step + 3)
 		case random.IntN(4) == 0 && len(pods) > 0:
 			w.removePodOn(nodeOf(pods[random.IntN(len(pods))]))
 		}

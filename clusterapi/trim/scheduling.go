@@ -1,8 +1,6 @@
 package trim
 
 import (
-	"slices"
-
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/daemonplan/daemonplan/internal/kube"
@@ -17,12 +15,12 @@ import (
 func ForScheduling(obj any) (any, error) {
 	switch o := obj.(type) {
 	case *corev1.Pod:
-		if o.Status.ExtendedResourceClaimStatus != nil { // fit reads both its requests and those of its spec
+		if o.Status.ExtendedResourceClaimStatus != nil { // package fit then needs the requests with and without a resize
 			return o, nil
 		}
 		return withUsage(trimPod(o), o), nil
 	case *corev1.Node:
-		return withRoom(trimNode(o), o), nil
+		return withAllocatable(trimNode(o), o), nil
 	}
 	return Object(obj)
 }
@@ -46,10 +44,7 @@ func withUsage(trimmed, pod *corev1.Pod) *corev1.Pod {
 
 // hostPorts returns the ports that a running pod takes on its node.
 func hostPorts(spec *corev1.PodSpec) (ports []corev1.ContainerPort) {
-	sidecars := slices.DeleteFunc(slices.Clone(spec.InitContainers), func(c corev1.Container) bool {
-		return c.RestartPolicy == nil || *c.RestartPolicy != corev1.ContainerRestartPolicyAlways
-	})
-	for _, c := range slices.Concat(spec.Containers, sidecars) {
+	for _, c := range kube.RunningContainers(spec) {
 		for _, port := range c.Ports {
 			if port.HostPort != 0 || spec.HostNetwork {
 				ports = append(ports, port)
@@ -59,8 +54,8 @@ func hostPorts(spec *corev1.PodSpec) (ports []corev1.ContainerPort) {
 	return ports
 }
 
-// withRoom adds to a trimmed node what decides whether a pod fits there.
-func withRoom(trimmed, node *corev1.Node) *corev1.Node {
+// withAllocatable adds to a trimmed node what decides whether a pod fits there.
+func withAllocatable(trimmed, node *corev1.Node) *corev1.Node {
 	status := &trimmed.Status
 	if status.Allocatable = node.Status.Allocatable; status.Allocatable == nil {
 		status.Capacity = node.Status.Capacity

@@ -3,6 +3,7 @@ package kube
 import (
 	"maps"
 	"reflect"
+	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -36,6 +37,16 @@ func DeviceRequests(status *corev1.PodStatus) corev1.ResourceList {
 // IsPodLevel reports whether a pod can request a resource as a whole.
 func IsPodLevel(name corev1.ResourceName) bool {
 	return name == corev1.ResourceCPU || name == corev1.ResourceMemory || strings.HasPrefix(string(name), corev1.ResourceHugePagesPrefix)
+}
+
+// IsSidecar reports whether an init container keeps running beside the other containers.
+func IsSidecar(initContainer *corev1.Container) bool {
+	return initContainer.RestartPolicy != nil && *initContainer.RestartPolicy == corev1.ContainerRestartPolicyAlways
+}
+
+// RunningContainers returns the containers and the sidecars. The other init containers have completed when the pod runs.
+func RunningContainers(spec *corev1.PodSpec) []corev1.Container {
+	return slices.Concat(spec.Containers, slices.DeleteFunc(slices.Clone(spec.InitContainers), func(c corev1.Container) bool { return !IsSidecar(&c) }))
 }
 
 // WithoutLocalVolumes returns the volumes that can decide where a pod fits. It leaves out the usual ones that need no disk.

@@ -7,6 +7,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/placement"
 )
 
@@ -26,15 +27,9 @@ func (p hostPort) conflictsWith(q hostPort) bool {
 		(p.address == q.address || p.address == anyAddress || q.address == anyAddress)
 }
 
-// hostPorts returns the host ports of all containers except init containers, which have completed
-// when the pod runs. It fills in the defaults of the API server.
+// hostPorts returns the host ports of a running pod. It fills in the defaults of the API server.
 func hostPorts(spec *corev1.PodSpec) []hostPort {
-	containers := slices.Clone(spec.Containers)
-	for i := range spec.InitContainers {
-		if isSidecar(&spec.InitContainers[i]) {
-			containers = append(containers, spec.InitContainers[i])
-		}
-	}
+	containers := kube.RunningContainers(spec)
 	var ports []hostPort
 	for i := range containers {
 		for _, p := range containers[i].Ports {

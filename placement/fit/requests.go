@@ -44,7 +44,7 @@ func containerRequests(spec *corev1.PodSpec, requestsOf func(*corev1.Container) 
 	running, peak := corev1.ResourceList{}, corev1.ResourceList{}
 	for i := range spec.InitContainers {
 		container := &spec.InitContainers[i]
-		if isSidecar(container) {
+		if kube.IsSidecar(container) {
 			add(running, requestsOf(container))
 			continue
 		}
@@ -57,10 +57,6 @@ func containerRequests(spec *corev1.PodSpec, requestsOf func(*corev1.Container) 
 	}
 	raise(running, peak)
 	return running
-}
-
-func isSidecar(initContainer *corev1.Container) bool {
-	return initContainer.RestartPolicy != nil && *initContainer.RestartPolicy == corev1.ContainerRestartPolicyAlways
 }
 
 // podLevelRequests returns the requests of the pod as a whole, which replace those of its

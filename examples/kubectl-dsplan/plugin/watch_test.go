@@ -25,6 +25,7 @@ type moment struct {
 	template, pods   string
 	rejected, undone string
 	unobserved       bool // the controller has not observed the generation
+	uncounted        bool // there is no policy, and one more node than the complete status counts
 }
 
 func (m moment) objects(t *testing.T) daemonset.Objects {
@@ -56,6 +57,13 @@ func (m moment) objects(t *testing.T) daemonset.Objects {
 	if m.unobserved {
 		o.DaemonSet.Generation++
 	}
+	if m.uncounted {
+		delete(o.DaemonSet.Annotations, policy.Annotation)
+		o.DaemonSet.Status = appsv1.DaemonSetStatus{
+			ObservedGeneration: o.DaemonSet.Generation, DesiredNumberScheduled: 1, CurrentNumberScheduled: 1, UpdatedNumberScheduled: 1, NumberReady: 1, NumberAvailable: 1,
+		}
+		o.Nodes = append(o.Nodes, plantest.Node("new"))
+	}
 	return o
 }
 
@@ -85,6 +93,14 @@ func momentServer(t *testing.T, moments ...moment) http.HandlerFunc {
 		w.Header().Set("Content-Type", "application/json")
 		assert.NoError(t, json.NewEncoder(w).Encode(list))
 	}
+}
+
+// TestWatchWaitsForUncountedNode covers the second in which the controller has not yet written the counts for a new node.
+func TestWatchWaitsForUncountedNode(t *testing.T) {
+	server := momentServer(t, moment{template: "v1", pods: "v1", uncounted: true})
+	out, exit := askServer(t, server, "status", "agent", "--watch", "--timeout=2s", "-n=demo")
+	assert.Equal(t, 3, exit, out)
+	assert.Contains(t, out, "1 of 2")
 }
 
 func TestStatusOfReleaseThatIsGivenUp(t *testing.T) {
