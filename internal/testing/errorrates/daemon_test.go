@@ -17,6 +17,7 @@ import (
 type daemon struct {
 	key      types.NamespacedName
 	image    string
+	release  *release
 	doomed   bool // the node was latent when it got the pod
 	blocked  bool // the container cannot start
 	hindered bool // the same, for as long as the node has its obstacles
@@ -50,6 +51,9 @@ func (t *trial) podChanged(old, pod *corev1.Pod) {
 		n.daemon.ended = true
 	case pod.Status.Phase == corev1.PodRunning && !n.daemon.started:
 		n.daemon.started, n.daemon.since = true, t.now
+		if n.daemon.release.isWrong {
+			n.noteHarm()
+		}
 		n.scheduleFailure()
 	}
 }
@@ -59,9 +63,9 @@ func (n *node) admit(pod *corev1.Pod) {
 		key: types.NamespacedName{Namespace: pod.Namespace, Name: pod.Name}, image: pod.Spec.Containers[0].Image,
 		doomed: n.latent, blocked: n.full && (n.sick || n.latent),
 	}
-	n.daemon = d
+	n.daemon, d.release = d, n.releaseOf(d.image)
 	n.meetObstacles()
-	n.showNetwork(fake.Healthy)
+	n.restoreNetwork()
 	if !d.blocked && d.image == newImage && n.state == up && n.dice.chance(n.profile.pullErrors) {
 		n.saw("pull error")
 		d.blocked = true
@@ -89,11 +93,11 @@ func (n *node) next(delay time.Duration, event func()) {
 func (n *node) failsInEveryVersion() bool { return n.sick || n.daemon.doomed || n.now < n.roughUntil }
 
 func (n *node) runsBadRelease() bool {
-	return n.daemon.image == newImage && !n.release.isGood() && !n.dormant && n.release.breaks(n)
+	return !n.daemon.release.isGood() && !n.dormant && n.daemon.release.breaks(n)
 }
 
 func (n *node) crashesAtOnce() bool {
-	return n.failsInEveryVersion() || n.runsBadRelease() && n.timeToFailure == 0
+	return n.failsInEveryVersion() || n.runsBadRelease() && n.timeToFailure(n.daemon.release) == 0
 }
 
 // scheduleFailure decides what happens to a running container.
@@ -102,7 +106,7 @@ func (n *node) scheduleFailure() {
 	case n.failsInEveryVersion():
 		n.next(step, func() { n.crash() })
 	case n.runsBadRelease():
-		n.next(max(step, n.timeToFailure), n.strike)
+		n.next(max(step, n.timeToFailure(n.daemon.release)), n.strike)
 	}
 	n.directKubelet()
 }
@@ -114,13 +118,21 @@ func (n *node) crash() bool {
 	if n.state != up || d == nil || !d.started || d.crashed || d.ended {
 		return false
 	}
-	state := waiting("CrashLoopBackOff")
-	if d.backoff == 0 || n.now-d.since > 10*time.Minute {
-		d.backoff, state = 0, corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: 1}}
+	if n.now-d.since > 10*time.Minute {
+		d.backoff = 0
 	}
 	d.crashed = true
 	n.directKubelet()
-	n.report(state, 0)
+	now := n.cluster.Now()
+	n.report(corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{
+		ExitCode: 1, Reason: "Error", StartedAt: metav1.NewTime(now.Add(d.since - n.now)), FinishedAt: metav1.NewTime(now),
+	}}, 0)
+	if d.backoff > 0 {
+		n.report(waiting("CrashLoopBackOff"), 0)
+	}
+	if n.release.network == untilRestart {
+		n.after(step, n.loseNetwork)
+	}
 	n.next(max(step, d.backoff), n.restart)
 	d.backoff = min(max(2*d.backoff, 10*time.Second), 5*time.Minute)
 	return true
@@ -130,6 +142,7 @@ func (n *node) crash() bool {
 func (n *node) restart() {
 	n.daemon.crashed, n.daemon.since = false, n.now
 	n.report(corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: metav1.NewTime(n.cluster.Now())}}, 1)
+	n.restoreNetwork()
 	n.scheduleFailure()
 }
 
@@ -157,8 +170,12 @@ func (n *node) report(state corev1.ContainerState, restarts int32) {
 		if len(s.ContainerStatuses) == 0 {
 			s.ContainerStatuses = []corev1.ContainerStatus{{Name: key.Name, Image: n.daemon.image}}
 		}
-		s.ContainerStatuses[0].State = state
-		s.ContainerStatuses[0].RestartCount += restarts
+		c := &s.ContainerStatuses[0]
+		if c.State.Terminated != nil {
+			c.LastTerminationState = c.State
+		}
+		c.State = state
+		c.RestartCount += restarts
 	})
 }
 

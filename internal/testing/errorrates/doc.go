@@ -13,6 +13,9 @@
 //
 // Trials have no surge, gates, updates in place, stale caches or failed writes. Pods start in about five seconds.
 //
+// The Drivers get trimmed objects, as in our programs. TestMishaps and TestRates store their results, and accept no worse ones;
+// see docs/testing.md.
+//
 // The benchmark reports the rates, and lists the seeds with a wrong result:
 //
 //	go test -run '^$' -bench . -benchtime 1x -timeout 30m ./internal/testing/errorrates

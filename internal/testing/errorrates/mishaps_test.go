@@ -34,6 +34,7 @@ var mishaps = []mishap{
 	{"no-room", long, true, obstruct(obstacles{noRoom: true})},
 	{"flaky-pod", long, true, (*node).restartEveryFewMinutes},
 	{"not-ready", time.Minute, true, (*node).loseRuntime},
+	{"not-ready-late", time.Minute, true, (*node).loseRuntimeUnnoticed},
 	{"reboot", 3 * time.Minute, true, func(n *node) func() { n.loseContact(); return n.boot }},
 	{"removal", time.Minute, true, func(n *node) func() { n.remove(); return n.addSuccessor }},
 	{"zone", medium, true, (*node).loseZone},
@@ -106,6 +107,14 @@ func (n *node) loseRuntime() func() {
 	n.crashBriefly()
 	n.after(step, func() { n.cluster.SetNodeHealth(n.name, fake.NotReady) })
 	n.after(4*step, n.crashBriefly)
+	return func() { n.cluster.SetNodeHealth(n.name, fake.Healthy) }
+}
+
+// loseRuntimeUnnoticed is loseRuntime with both crashes before the node is NotReady.
+func (n *node) loseRuntimeUnnoticed() func() {
+	n.crashBriefly()
+	n.after(2*step, func() { n.crash() })
+	n.after(3*step, func() { n.cluster.SetNodeHealth(n.name, fake.NotReady) })
 	return func() { n.cluster.SetNodeHealth(n.name, fake.Healthy) }
 }
 

@@ -43,13 +43,13 @@ func (n *node) setObstacles(o obstacles) {
 // meetObstacles decides whether the daemon, which has not started yet, can do so.
 func (n *node) meetObstacles() {
 	d := n.daemon
-	d.hindered = n.pressure || n.errorOfPull() != "" && d.image == newImage
+	d.hindered = n.pressure || n.errorOfPull(d.image) != ""
 	switch {
 	case n.pressure:
 		n.next(step, func() { n.evict(hasPressure) })
 	case d.hindered:
 		n.next(step, func() {
-			if n.report(n.failedPull(), 0); n.pullError == "" && !n.failsInEveryVersion() {
+			if n.report(n.failedPull(d.image), 0); n.pullError == "" && !n.failsInEveryVersion() {
 				n.noteHarm()
 			}
 		})
@@ -58,10 +58,13 @@ func (n *node) meetObstacles() {
 	}
 }
 
-// errorOfPull returns why the node does not get the new image; empty if it does.
-func (n *node) errorOfPull() string {
-	if n.pullError == "" && !n.release.isGood() && n.release.breaks(n) {
-		return n.release.pullError
+// errorOfPull returns why the node does not get an image; empty if it does.
+func (n *node) errorOfPull(image string) string {
+	if image == oldImage {
+		return ""
+	}
+	if r := n.releaseOf(image); n.pullError == "" && !r.isGood() && r.breaks(n) {
+		return r.pullError
 	}
 	return n.pullError
 }
@@ -70,9 +73,9 @@ func (n *node) evict(message string) {
 	n.editStatus(func(s *corev1.PodStatus) { s.Phase, s.Reason, s.Message = corev1.PodFailed, "Evicted", message })
 }
 
-func (n *node) failedPull() corev1.ContainerState {
+func (n *node) failedPull(image string) corev1.ContainerState {
 	state := waiting("ErrImagePull")
-	state.Waiting.Message = `failed to pull and unpack image "` + newImage + `": ` + n.errorOfPull()
+	state.Waiting.Message = `failed to pull and unpack image "` + image + `": ` + n.errorOfPull(image)
 	return state
 }
 
@@ -80,7 +83,7 @@ func (n *node) pullOutcome() fake.Outcome {
 	switch {
 	case n.pressure || n.noRoom:
 		return fake.Rejected
-	case n.errorOfPull() != "":
+	case n.errorOfPull(newImage) != "":
 		return fake.NeverStarts
 	}
 	return fake.Runs
@@ -96,7 +99,7 @@ func (n *node) reportPull(pod *corev1.Pod) {
 	}
 	pod, err := fake.Get[*corev1.Pod](n.cluster, types.NamespacedName{Namespace: pod.Namespace, Name: pod.Name})
 	if err == nil {
-		pod.Status.ContainerStatuses[0].State = n.failedPull()
+		pod.Status.ContainerStatuses[0].State = n.failedPull(newImage)
 		_, err = fake.UpdateStatus(n.cluster, pod)
 		require.NoError(n.tb, err)
 	}

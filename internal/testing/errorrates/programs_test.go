@@ -18,22 +18,24 @@ import (
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
 
-// rule says how the DaemonSet updates. It always has minReadySeconds 60 and maxUnavailable 10%.
+// rule says how the DaemonSet updates. It always has minReadySeconds 60.
 type rule struct {
-	name    string
-	policy  string // empty means an update as in Kubernetes
-	steered bool
+	name     string
+	policy   string // empty means an update as in Kubernetes
+	steered  bool
+	oneByOne bool // maxUnavailable is 1, as by default; otherwise 10%
 }
 
 // afterCanary is the rest of the policy for production, for its variants.
 const afterCanary = "bakeTime: 10m, skipDownNodes: true, maxFailed: {pods: 1, deadline: 5m, rollback: true}, tolerateFailed: 2%, keepSpec: true"
 
 var (
-	noPolicy    = rule{name: "none"}
-	recommended = rule{name: "policy", policy: "production"}
-	steered     = rule{name: "steered", policy: recommended.policy, steered: true}
-	tolerant    = rule{name: "tolerate-one", policy: "{canary: {nodes: 1}, " + strings.Replace(afterCanary, "2%", "1", 1) + "}"}
-	perPool     = rule{name: "per-pool", policy: "{canary: {nodes: 1, perLabel: " + poolLabel + "}, " + afterCanary + "}"}
+	noPolicy        = rule{name: "none"}
+	recommended     = rule{name: "policy", policy: "production"}
+	steered         = rule{name: "steered", policy: recommended.policy, steered: true}
+	steeredOneByOne = rule{name: "steered-one-by-one", policy: recommended.policy, steered: true, oneByOne: true}
+	tolerant        = rule{name: "tolerate-one", policy: "{canary: {nodes: 1}, " + strings.Replace(afterCanary, "2%", "1", 1) + "}"}
+	perPool         = rule{name: "per-pool", policy: "{canary: {nodes: 1, perLabel: " + poolLabel + "}, " + afterCanary + "}"}
 )
 
 var key = types.NamespacedName{Namespace: "default", Name: "agent"}
@@ -54,6 +56,9 @@ func (t *trial) newDaemonSet() *appsv1.DaemonSet {
 				RollingUpdate: &appsv1.RollingUpdateDaemonSet{MaxUnavailable: ptr.To(intstr.FromString("10%"))},
 			},
 		},
+	}
+	if t.rule.oneByOne {
+		ds.Spec.UpdateStrategy.RollingUpdate.MaxUnavailable = ptr.To(intstr.FromInt32(1))
 	}
 	if t.toleratesAll {
 		ds.Spec.Template.Spec.Tolerations = []corev1.Toleration{{Operator: corev1.TolerationOpExists}}
@@ -92,7 +97,7 @@ func (t *trial) startProgram() {
 		return
 	}
 	config := clusterapi.Config{Options: options, Select: func(ds *appsv1.DaemonSet) bool { return ds.Annotations[policy.Annotation] != "" }}
-	newSyncer, err := steering.Configure(&config, t.client, steering.Options{Program: "example.com/steer"})
+	newSyncer, err := steering.Configure(&config, trimmingClient{t.client}, steering.Options{Program: "example.com/steer"})
 	require.NoError(t.tb, err)
 	steerer := t.newDriver(config)
 	t.start(steerer, newSyncer(steerer))
@@ -115,7 +120,7 @@ func (t *trial) stopProgram() {
 }
 
 func (t *trial) newDriver(c clusterapi.Config) *clusterapi.Driver {
-	c.API, c.Now, c.Incremental, c.NoPodEvents, c.Parallelism = t.client, t.cluster.Now, true, true, 1
+	c.API, c.Now, c.Incremental, c.NoPodEvents, c.Parallelism = trimmingClient{t.client}, t.cluster.Now, true, true, 1
 	driver, err := clusterapi.NewDriver(c)
 	require.NoError(t.tb, err)
 	return driver
@@ -130,10 +135,12 @@ func (t *trial) start(driver *clusterapi.Driver, syncer clusterapi.Syncer) {
 	mapper := driver.NewEventMapper()
 	t.runners = append(t.runners, runner)
 	t.handlers = append(t.handlers, fake.Handlers{
-		DaemonSet: func(old, ds *appsv1.DaemonSet) { runner.Add(mapper.DaemonSet(old, ds)...) },
-		Pod:       func(old, pod *corev1.Pod) { runner.Add(mapper.Pod(old, pod)...) },
-		Revision:  func(old, revision *appsv1.ControllerRevision) { runner.Add(mapper.Revision(old, revision)...) },
-		Node:      func(old, node *corev1.Node) { runner.Add(mapper.Node(old, node)...) },
+		DaemonSet: func(old, ds *appsv1.DaemonSet) { runner.Add(mapper.DaemonSet(trimmed(old), trimmed(ds))...) },
+		Pod:       func(old, pod *corev1.Pod) { runner.Add(mapper.Pod(trimmed(old), trimmed(pod))...) },
+		Revision: func(old, revision *appsv1.ControllerRevision) {
+			runner.Add(mapper.Revision(trimmed(old), trimmed(revision))...)
+		},
+		Node: func(old, node *corev1.Node) { runner.Add(mapper.Node(trimmed(old), trimmed(node))...) },
 	})
 }
 

@@ -38,6 +38,19 @@ const (
 	everywhere = "all"
 )
 
+// The outcomes of a cell.
+const (
+	right           = "right"        // a good release is complete, or a bad one is rejected and undone
+	wronglyRejected = "rejected"     // a good release
+	notComplete     = "not-complete" // a good release
+	notUndone       = "not-undone"   // a bad release is rejected, but its pods stay
+	notRejected     = "not-rejected"
+	wronglyStable   = "stable" // a bad release
+)
+
+// outcomes has the best one first.
+var outcomes = []string{right, wronglyRejected, notComplete, notUndone, notRejected, wronglyStable}
+
 // patience is how long after the end of its mishap a scene can take.
 const patience = 2 * time.Hour
 
@@ -73,8 +86,8 @@ type scene struct {
 	wasStable    bool
 }
 
-// play returns what went wrong; empty if the cell is right.
-func (c cell) play(tb testing.TB, trace bool) string {
+// play returns one of the outcomes, and the number of harmed nodes.
+func (c cell) play(tb testing.TB, trace bool) (outcome string, harmed int) {
 	tb.Helper()
 	fields := "canary: {nodes: 1}, " + afterCanary
 	if c.prePull {
@@ -87,6 +100,7 @@ func (c cell) play(tb testing.TB, trace bool) string {
 	if c.release == crashingRelease {
 		setup.release = crash
 	}
+	setup.release.isWrong = c.release == wrongRelease
 	// The seed gives a template with or without a readiness probe, and with or without a toleration for all taints.
 	s := &scene{trial: setup.prepare(tb, uint64(len(c.mishap.name)+len(c.moment)+c.size)%4), cell: c}
 	s.handlers[0].Revision = s.revisionChanged
@@ -95,7 +109,8 @@ func (c cell) play(tb testing.TB, trace bool) string {
 	} else {
 		s.playReleaseFirst()
 	}
-	return s.judge()
+	outcome = s.judge()
+	return outcome, s.harm
 }
 
 func (s *scene) playMishapFirst() {
@@ -227,11 +242,11 @@ func (s *scene) judge() string {
 		finished := func() bool { return s.isOver && s.reportsEnd() && s.allRun(newImage) }
 		switch ended := s.wait(limit, func() bool { return finished() || s.isRejected() }); {
 		case s.isRejected():
-			return "rejected"
+			return wronglyRejected
 		case !ended:
-			return "never complete, but " + s.phase()
+			return notComplete
 		}
-		return ""
+		return right
 	}
 	// With steering, the pods of a rejected release stay until the deploy tool goes back.
 	undone := func() bool { return s.isOver && s.isRejected() && (s.cell.steered || s.allRun(oldImage)) }
@@ -239,13 +254,13 @@ func (s *scene) judge() string {
 	s.wait(aftermath/2, func() bool { return s.wasStable })
 	switch {
 	case s.wasStable || s.wasRolledOut:
-		return "stable"
+		return wronglyStable
 	case !s.isRejected():
-		return "not rejected, but " + s.phase()
+		return notRejected
 	case !undone():
-		return "not undone"
+		return notUndone
 	}
-	return ""
+	return right
 }
 
 func (s *scene) allRun(image string) bool {

@@ -1,6 +1,7 @@
 package errorrates_test
 
 import (
+	"fmt"
 	"os"
 	"runtime/debug"
 	"slices"
@@ -81,8 +82,10 @@ func (c cell) matches(line string) bool {
 }
 
 // TestMishaps has no noise. It crosses releases with single mishaps, places, moments and clusters, and allows only the cells in
-// testdata/look-alikes.txt to be wrong. It plays a fifth of the table, and all of it with DAEMONPLAN_ALL_SEEDS.
-// DAEMONPLAN_CELLS selects cells as a line of that file does. A single cell logs all that happens:
+// testdata/look-alikes.txt to be wrong. No cell may be worse than in testdata/mishaps.txt.
+//
+// It plays a fifth of the table, and all of it with DAEMONPLAN_ALL_SEEDS.
+// DAEMONPLAN_CELLS selects cells as a line of look-alikes.txt does. A single cell logs all that happens:
 //
 //	DAEMONPLAN_CELLS='good backend all bake 3 steer plain' go test -v -run TestMishaps ./internal/testing/errorrates
 func TestMishaps(t *testing.T) {
@@ -94,18 +97,21 @@ func TestMishaps(t *testing.T) {
 	} else if gen.Seeds(0, 1) == 0 {
 		table = thinned(table)
 	}
-	wrong := 0
+	wrong, played := 0, scores{}
 	for _, c := range table {
-		switch fault, isListed := c.play(t, len(table) == 1), slices.ContainsFunc(listed, c.matches); {
-		case fault != "" && isListed:
+		outcome, harmed := c.play(t, len(table) == 1)
+		played[c.String()] = score(fmt.Sprintf("outcome=%s harmed=%d", outcome, harmed))
+		switch isListed := slices.ContainsFunc(listed, c.matches); {
+		case outcome != right && isListed:
 			wrong++
-		case fault != "":
-			t.Errorf("%s: %s", c, fault)
+		case outcome != right:
+			t.Errorf("%s: %s", c, outcome)
 		case isListed:
 			t.Errorf("%s is right; remove it from %s", c, lookAlikesFile)
 		}
 	}
 	t.Logf("%d of %d cells are look-alikes", wrong, len(table))
+	checkScores(t, mishapsFile, played)
 }
 
 // TestLookAlikes shows that prePull never ends worse, because TestMishaps allows exactly the listed cells to be wrong.

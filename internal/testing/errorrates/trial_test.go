@@ -39,10 +39,9 @@ type trial struct {
 	tb   testing.TB
 	seed uint64
 
-	hasProbe      bool          // without a readiness probe, a pod is ready between two crashes
-	toleratesAll  bool          // otherwise a node that is not ready gets no pod
-	timeToFailure time.Duration // see release
-	dormant       bool          // a bad release does no harm yet
+	hasProbe     bool // without a readiness probe, a pod is ready between two crashes
+	toleratesAll bool // otherwise a node that is not ready gets no pod
+	dormant      bool // a bad release does no harm yet
 
 	programs
 	cluster *fake.Cluster
@@ -58,9 +57,21 @@ type trial struct {
 func (s scenario) run(tb testing.TB, seed uint64) result {
 	tb.Helper()
 	t := s.prepare(tb, seed)
+	if s.release.follows != nil {
+		t.failFirst(s.release.follows)
+	}
 	t.deploy(newImage)
 	t.evaluate()
 	return t.result
+}
+
+// failFirst plays the release that a hotfix follows.
+func (t *trial) failFirst(failing *release) {
+	if failing.spoilsCanary != nil {
+		failing.spoilsCanary(t.inOrder()[0])
+	}
+	t.deploy(rejectedImage)
+	t.runFor(aftermath)
 }
 
 // prepare installs the old image, and starts the noise.
@@ -70,7 +81,6 @@ func (s scenario) prepare(tb testing.TB, seed uint64) *trial {
 		scenario: s, result: result{noise: map[string]int{}}, tb: tb, seed: seed, toleratesAll: seed%2 == 0, hasProbe: seed/2%2 == 0,
 		cluster: fake.New(seed), nodes: make([]*node, s.size), byName: map[string]*node{}, timers: map[time.Duration][]func(){},
 	}
-	t.timeToFailure = t.dice("release").between(s.release.earliest, s.release.latest)
 	t.install()
 	t.startNoise()
 	t.runFor(leadTime)
@@ -82,7 +92,8 @@ func (t *trial) deploy(image string) {
 	_, err := fake.Edit(t.cluster, key, func(ds *appsv1.DaemonSet) { ds.Spec.Template.Spec.Containers[0].Image = image })
 	require.NoError(t.tb, err)
 	t.released, t.lastProgress = t.now, t.now
-	t.logf("release; probe %t, tolerates all %t, time to failure %s", t.hasProbe, t.toleratesAll, t.timeToFailure.Round(time.Second))
+	t.logf("release with seed %d; probe %t, tolerates all %t, time to failure %s",
+		t.seed, t.hasProbe, t.toleratesAll, t.timeToFailure(t.releaseOf(image)).Round(time.Second))
 }
 
 // install creates a cluster in which the old image has run on all nodes for a day.
