@@ -36,6 +36,12 @@ func (s *observed) isEvaluatedLater() bool {
 	return !s.attempt.Record.Disturbed.IsZero() && s.works() && s.updated != nil && hasRun(s.updated.Object)
 }
 
+// ranDuringDisturbance reports whether the updated pod existed while old pods witnessed an outage, or within a deadline after that.
+func (s *observed) ranDuringDisturbance() bool {
+	r := &s.attempt.Record
+	return !r.Disturbed.IsZero() || !r.Recovered.IsZero() && UpdatedAt(s.updated.Object).Before(r.Recovered.Add(s.deadline()))
+}
+
 // isUnwell reports whether a pod is not ready after its start, or has restarted and was not ready within the last deadline.
 func (s *observed) isUnwell(p *Pod) bool {
 	if restarts, _ := containerProblems(p.Object); restarts > 0 {

@@ -43,6 +43,11 @@ func (s *observed) pointsAtNode() bool {
 	return s.isUntouched() || s.isReplaceable() || s.works() && s.updated != nil && waitsToStart(s.updated.Object)
 }
 
+// wasWorkingNode reports whether the node is older than the attempt, and was ready when its updated pod failed.
+func (s *observed) wasWorkingNode() bool {
+	return (s.works() || s.crashedBeforeNode()) && !s.joinedInAttempt()
+}
+
 // canTolerate reports whether Record.Tolerated can take all tolerable nodes. It takes a canary only as its first entry,
 // and only if another canary is available.
 func (a *advance) canTolerate() bool {

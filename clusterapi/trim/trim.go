@@ -46,7 +46,8 @@ func Object(obj any) (any, error) {
 
 func trimNode(node *corev1.Node) *corev1.Node {
 	trimmed := &corev1.Node{TypeMeta: node.TypeMeta, ObjectMeta: minimalMeta(&node.ObjectMeta)}
-	trimmed.CreationTimestamp, trimmed.Labels, trimmed.Spec.Taints = node.CreationTimestamp, node.Labels, node.Spec.Taints
+	trimmed.CreationTimestamp, trimmed.Labels = node.CreationTimestamp, node.Labels
+	trimmed.Spec.Taints, trimmed.Spec.Unschedulable = node.Spec.Taints, node.Spec.Unschedulable
 	trimmed.Status.Conditions, trimmed.Status.NodeInfo.KubeletVersion = nodeConditions(node), node.Status.NodeInfo.KubeletVersion
 	trimmed.Status.DeclaredFeatures = node.Status.DeclaredFeatures // with only the kubelet version, the node would seem to have none
 	return trimmed
@@ -68,14 +69,22 @@ func nodeConditions(node *corev1.Node) []corev1.NodeCondition {
 func statuses(all []corev1.ContainerStatus) []corev1.ContainerStatus {
 	kept := slices.Clone(all)
 	for i, c := range all {
-		if c.State.Terminated != nil {
-			c.State.Terminated = &corev1.ContainerStateTerminated{ExitCode: c.State.Terminated.ExitCode, Reason: c.State.Terminated.Reason, FinishedAt: c.State.Terminated.FinishedAt}
-		}
 		kept[i] = corev1.ContainerStatus{
-			Name: c.Name, State: c.State, Ready: c.Ready, RestartCount: c.RestartCount, ContainerID: c.ContainerID, ImageID: c.ImageID,
+			Name: c.Name, Ready: c.Ready, RestartCount: c.RestartCount, ContainerID: c.ContainerID, ImageID: c.ImageID,
+			State: trimState(c.State), LastTerminationState: trimState(c.LastTerminationState),
 		}
 	}
 	return kept
+}
+
+// trimState drops the message of a container that has ended, which can contain the end of its log.
+func trimState(state corev1.ContainerState) corev1.ContainerState {
+	if ended := state.Terminated; ended != nil {
+		state.Terminated = &corev1.ContainerStateTerminated{
+			ExitCode: ended.ExitCode, Reason: ended.Reason, StartedAt: ended.StartedAt, FinishedAt: ended.FinishedAt,
+		}
+	}
+	return state
 }
 
 func images(all []corev1.Container) []corev1.Container {

@@ -68,8 +68,15 @@ func (e Error) IsAboutImage() bool {
 	if e.Reason != "ErrImagePull" && e.Reason != "ImagePullBackOff" {
 		return slices.Contains([]string{"InvalidImageName", "ErrImageNeverPull", "SignatureValidationFailed", "CreateContainerConfigError"}, e.Reason)
 	}
-	return e.Cause == "" || LacksPlatform(e.Cause) || says(e.Cause, "not found", "manifest unknown", "name unknown", "does not exist", "no such image",
-		"no image", "unauthorized", "authentication required", "access denied", "denied: ", "403 forbidden")
+	if e.Cause == "" || LacksPlatform(e.Cause) || IsNotFound(e.Cause) {
+		return true
+	}
+	return says(e.Cause, "does not exist", "no such image", "no image", "unauthorized", "authentication required", "access denied", "denied: ", "403 forbidden")
+}
+
+// IsNotFound reports whether the registry says that it lacks the image. It is false if the answer can also mean wrong credentials.
+func IsNotFound(message string) bool {
+	return says(message, "not found", "manifest unknown", "name unknown")
 }
 
 // LacksPlatform reports whether an error of containerd, Docker or CRI-O says that the image is not built for the node.

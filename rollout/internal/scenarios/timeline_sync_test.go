@@ -16,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/strategicpatch"
 
+	"github.com/daemonplan/daemonplan/clusterapi/trim"
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/rollout"
 )
@@ -56,17 +57,32 @@ func (l *timeline) sync() {
 	}
 }
 
-// compute returns the plan of Compute, and checks that the Planner makes the same one.
+// compute returns the plan of Compute, and checks that the Planner makes the same one. Only the Planner has complete pods and
+// nodes, so the plans also differ if a rule reads a field that our programs drop.
 func (l *timeline) compute() daemonset.Plan {
 	l.t.Helper()
 	got, err := l.planner.Plan(daemonset.ControllerState{Now: l.now})
 	require.NoError(l.t, err)
-	plan, err := daemonset.Compute(l.planner.Snapshot(), l.options)
+	s, transform := l.planner.Snapshot(), trim.Object
+	if l.options.Scheduling != nil || l.options.Surge != daemonset.SurgeAnyway {
+		transform = trim.ForScheduling
+	}
+	s.Objects.Nodes, s.Objects.Pods = trimmed(s.Objects.Nodes, transform), trimmed(s.Objects.Pods, transform)
+	plan, err := daemonset.Compute(s, l.options)
 	require.NoError(l.t, err)
 	got.Nodes = plan.Nodes
-	require.Equal(l.t, plan, got, "the Planner differs from Compute")
+	require.Equal(l.t, plan, got, "the Planner differs from Compute with trimmed objects")
 	require.Empty(l.t, plan.Claims)
 	return plan
+}
+
+func trimmed[T any](objects []*T, transform func(any) (any, error)) []*T {
+	result := slices.Clone(objects)
+	for i, object := range objects {
+		kept, _ := transform(object) // the error is always nil
+		result[i] = kept.(*T)
+	}
+	return result
 }
 
 // requireFollowsRecord removes each field from the stored record in turn, and brings it back. A Planner must notice each change.

@@ -1,0 +1,84 @@
+package hygiene_test
+
+import (
+	"go/ast"
+	"go/types"
+	"reflect"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/daemonplan/daemonplan/clusterapi/trim"
+)
+
+// ruleFiles matches the files with the rules of policies, and with the facts about pods and nodes that those use.
+var ruleFiles = regexp.MustCompile(`/(rollout/|daemonset/policy|daemonset/internal/advice/|internal/pulls/|internal/kube/(kube|node_problem|waiting))`)
+
+// TestRulesReadNoDroppedField finds a rule that would do nothing in our programs, even if no rig sets its field.
+func TestRulesReadNoDroppedField(t *testing.T) {
+	kept, used := keptFields(t), []string{}
+	for _, s := range load(t, root, "./rollout/...", "./daemonset", "./daemonset/internal/advice", "./internal/kube", "./internal/pulls") {
+		for _, file := range s.files {
+			name, _, _ := strings.Cut(s.place(file.Pos()), ":")
+			if !ruleFiles.MatchString(name) {
+				continue
+			}
+			for _, field := range s.coreFields(file) {
+				if isKept, isKnown := kept[field]; isKnown && !isKept {
+					t.Errorf("%s reads %s, which package trim drops", name, field)
+				}
+				used = append(used, field)
+			}
+		}
+	}
+	require.Subset(t, used, []string{"ContainerStatus.LastTerminationState", "Node.CreationTimestamp"}, "the search must find fields")
+	require.Subset(t, kept, map[string]bool{"ContainerStateTerminated.Message": false, "Node.Annotations": false}, "it must know dropped ones")
+}
+
+// coreFields returns the fields of k8s.io/api/core/v1 that a file uses, such as "PodStatus.Phase". A getter counts as its field.
+func (s source) coreFields(file *ast.File) (fields []string) {
+	for node := range ast.Preorder(file) {
+		selector, ok := node.(*ast.SelectorExpr)
+		if !ok {
+			continue
+		}
+		owner := strings.TrimPrefix(types.TypeString(s.info.TypeOf(selector.X), nil), "*")
+		if name, isCore := strings.CutPrefix(owner, "k8s.io/api/core/v1."); isCore {
+			fields = append(fields, name+"."+strings.TrimPrefix(selector.Sel.Name, "Get"))
+		}
+	}
+	return fields
+}
+
+// keptFields trims a daemon pod and a node in which all fields are set, and reports for each field whether it is left.
+func keptFields(t *testing.T) map[string]bool {
+	t.Helper()
+	pod, node := &corev1.Pod{}, &corev1.Node{}
+	fill(reflect.ValueOf(pod).Elem(), 1)
+	fill(reflect.ValueOf(node).Elem(), 1)
+	pod.Annotations["daemonplan.dev/any"] = "x"
+	pod.Status.Conditions[0].Type, node.Status.Conditions[0].Type = corev1.PodReady, corev1.NodeReady
+	kept := map[string]bool{}
+	for _, object := range []any{pod, node} {
+		trimmed, err := trim.Object(object)
+		require.NoError(t, err)
+		noteSetFields(reflect.ValueOf(trimmed), kept)
+	}
+	return kept
+}
+
+func noteSetFields(v reflect.Value, isSet map[string]bool) {
+	switch v = reflect.Indirect(v); {
+	case v.Kind() == reflect.Slice && v.Len() > 0:
+		noteSetFields(v.Index(0), isSet)
+	case v.Kind() == reflect.Struct:
+		for _, field := range reflect.VisibleFields(v.Type()) {
+			name, value := v.Type().Name()+"."+field.Name, v.FieldByIndex(field.Index)
+			isSet[name] = isSet[name] || !value.IsZero()
+			noteSetFields(value, isSet)
+		}
+	}
+}
