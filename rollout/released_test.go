@@ -44,13 +44,7 @@ func TestReleasedRecord(t *testing.T) {
 	assert.Equal(t, at(30), r.LastAwaited)
 	assert.True(t, r.StaleApproval)
 	assert.True(t, r.KeepStable)
-
-	text, err := json.Marshal(r)
-	require.NoError(t, err)
-	var released, written map[string]any
-	require.NoError(t, json.Unmarshal([]byte(releasedRecord), &released))
-	require.NoError(t, json.Unmarshal(text, &written))
-	assert.Subset(t, written, released, "the next write keeps every key and its value")
+	assertKeepsKeys(t, releasedRecord, r)
 }
 
 // releasedFullRecord has all fields, exactly as commit 85f19297 writes them. Clusters store such records, so never change it.
@@ -84,11 +78,40 @@ func TestReleasedFullRecord(t *testing.T) {
 		PullWaits: map[string]rollout.PullWait{"e": {Since: at(30), Rejection: "OutOfpods", Delayed: true}},
 		SkipPulls: true, Promoted: true, StaleApproval: true, KeepStable: true,
 	}, attempt.Record)
+	assertKeepsKeys(t, releasedFullRecord, attempt.Record)
+}
 
-	text, err := json.Marshal(attempt.Record)
+// releasedCauseRecord has all fields, exactly as commit 13fe684e writes them. Clusters store such records, so never change it.
+const releasedCauseRecord = `{"version":1,"attempt":7,"started":"2026-03-10T12:00:00Z","stable":"6d4cf56db6","previous":"59b8c7f9d4",` +
+	`"rejected":["7c9f8d6b54","5f6d7c8b49"],"release":"3kyGAe_y","orders":1798243200,"retried":true,"undone":"5f6d7c8b49","undoneOn":["a","b"],` +
+	`"cause":"CrashLoopBackOff","stages":"YxMmgYan","passed":1,"opened":"2026-03-10T12:10:00Z","hadNodes":true,"noneWaited":true,` +
+	`"chosen":["3EyGAeyM","30yGAfGl"],"failed":["30yGAfGl"],` +
+	`"early":["3kyGAe_y"],"podRemoved":["3EyGAeyM"],"pools":{"3kyGAe_y":["3EyGAeyM","30yGAfGl"]},"baked":["3EyGAeyM"],` +
+	`"failures":{"b":"PodBroken"},"sick":["3kyGAe_y"],"suspects":["30yGAfGl"],"tolerated":["3EyGAeyM","3kyGAe_y"],` +
+	`"outages":["2026-03-10T12:05:00Z"],"unsteady":{"3EyGAeyM":"2026-03-10T12:15:00Z"},` +
+	`"disturbed":"2026-03-10T12:25:00Z","recovered":"2026-03-10T12:08:00Z","awaited":{"d":"2026-03-10T12:20:00Z"},` +
+	`"lastAwaited":"2026-03-10T12:30:00Z","pullWaits":{"e":{"since":"2026-03-10T12:30:00Z","rejection":"OutOfpods","delayed":true}},` +
+	`"skipPulls":true,"promoted":true,"staleApproval":true,"keepStable":true}`
+
+// TestReleasedCauseRecord reads the fields that releasedFullRecord lacks, and writes them again.
+func TestReleasedCauseRecord(t *testing.T) {
+	want, err := rollout.ParseRecord([]byte(releasedFullRecord))
+	require.NoError(t, err)
+	want.Release, want.Cause, want.HadNodes, want.NoneWaited = rollout.DigestOf("c"), "CrashLoopBackOff", true, true
+	want.Disturbed, want.Recovered = time.Date(2026, 3, 10, 12, 25, 0, 0, time.UTC), time.Date(2026, 3, 10, 12, 8, 0, 0, time.UTC)
+
+	got, err := rollout.ParseRecord([]byte(releasedCauseRecord))
+	require.NoError(t, err)
+	assert.Equal(t, want, got)
+	assertKeepsKeys(t, releasedCauseRecord, got)
+}
+
+func assertKeepsKeys(t *testing.T, stored string, r rollout.Record) {
+	t.Helper()
+	text, err := json.Marshal(r)
 	require.NoError(t, err)
 	var released, written map[string]any
-	require.NoError(t, json.Unmarshal([]byte(releasedFullRecord), &released))
+	require.NoError(t, json.Unmarshal([]byte(stored), &released))
 	require.NoError(t, json.Unmarshal(text, &written))
 	assert.Subset(t, written, released, "the next write keeps every key and its value")
 }

@@ -34,6 +34,7 @@ func TestReleasedExitStatuses(t *testing.T) {
 	for line, want := range map[string]int{
 		"plan": 0, "explain": 0, "diff -with testdata/problems.yaml": 0, "status": 4, "status -deadline 24h": 3,
 		"simulate -image agent=v2": 0, "simulate -image agent=v2 -stuck 1": 1,
+		"plan -policy production": 0, "explain -policy production": 0, "diff -with testdata/problems.yaml -policy production": 0,
 	} {
 		for _, output := range []string{"text", "json", "yaml"} {
 			args := line + " -f testdata/problems.yaml -o " + output
@@ -47,6 +48,8 @@ func TestReleasedExitStatuses(t *testing.T) {
 	complete := strings.Replace(string(updating), "agent:v2", "agent:v1", 1)
 	complete = strings.Replace(complete, "\nspec:", "\nstatus: {observedGeneration: 2}\nspec:", 1)
 	assert.Zero(t, dsplan(complete, "status", "-f", "-").status)
+	assert.Zero(t, dsplan(complete, "status", "-f", "-", "-policy", "production").status)
+	assert.Zero(t, dsplan(string(updating), "simulate", "-f", "-", "-policy", "production").status)
 	assert.Zero(t, dsplan("", "plan", "-f", "testdata/problems.yaml", "-o", "summary").status)
 	assert.Zero(t, dsplan("", "help", "BudgetExhausted").status)
 	for _, name := range []string{"version", "-version", "--version"} {

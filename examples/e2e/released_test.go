@@ -33,6 +33,7 @@ func releases() []release {
 		{"d736b10", releasedSteerScenarios(), releasedControllerScenarios(), false},
 		{"1883398", releasedRecordScenarios(steered, undoneIsStable), releasedRecordScenarios(controlled, undoneIsStable), true},
 		{"85f19297", releasedOrderScenarios(steered), releasedOrderScenarios(controlled), true},
+		{"13fe684e", releasedProductionScenarios(steered), releasedProductionScenarios(controlled), true},
 	}
 }
 

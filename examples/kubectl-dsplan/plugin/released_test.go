@@ -77,7 +77,13 @@ func releasedServer(t *testing.T, spec, image string) http.HandlerFunc {
 	}
 }
 
+// releasedHash returns the hash of the current revision of releasedServer.
+func releasedHash() string {
+	return plantest.Pod(plantest.DaemonSet("demo/agent", plantest.Image("agent:v2")), "a").Labels["controller-revision-hash"]
+}
+
 // TestReleasedExitStatuses contains arguments, formats and exit statuses that scripts depend on. Never remove or change an entry.
+// TestMisspelledKeyUnderOnDelete holds the exit status for a misspelled annotation.
 func TestReleasedExitStatuses(t *testing.T) {
 	const manual = "{canary: {nodes: 1}, approval: manual}"
 	complete, waiting := releasedServer(t, manual, "agent:v2"), releasedServer(t, manual, "agent:v1")
@@ -114,6 +120,12 @@ func TestReleasedExitStatuses(t *testing.T) {
 		{"resume agent", "", waiting, 0},
 		{"abort agent", "", waiting, 0},
 		{"hand-back agent", "", waiting, 0},
+		{"steer agent --policy production --timeout=0", "", waiting, 0},
+		{"plan agent --policy production", "", waiting, 0},
+		{"resume agent " + releasedHash(), "", waiting, 0},
+		{"resume agent other", "", waiting, 1},
+		{"abort agent " + releasedHash(), "", waiting, 0},
+		{"abort agent other", "", waiting, 1},
 	} {
 		check := func(server http.HandlerFunc, flag string, want int) {
 			out, exit := askServer(t, server, strings.Fields(tt.give+" -n demo "+flag)...)
@@ -143,6 +155,8 @@ func TestReleasedRejection(t *testing.T) {
 		{"retry agent --dry-run", 0},
 		{"retry agent --unknown", 2},
 		{"retry agent", 0},
+		{"retry agent " + releasedHash(), 0},
+		{"retry agent other", 1},
 	} {
 		var patches []string
 		out, exit := askServer(t, rejectedServer(t, &patches), strings.Fields(tt.give+" -n demo")...)
