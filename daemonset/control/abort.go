@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -14,6 +13,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/advice"
+	"github.com/daemonplan/daemonplan/daemonset/internal/refusal"
 	"github.com/daemonplan/daemonplan/daemonset/internal/revisiondata"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
 	"github.com/daemonplan/daemonplan/internal/deploytool"
@@ -81,7 +81,7 @@ func (c *Change) returnTo(stable *appsv1.ControllerRevision, o *daemonset.Object
 		keepSpec = keepSpec || steer.FollowerOf(o.DaemonSet) == steer.ByController
 		switch {
 		case bytes.Equal(revisiondata.WithoutRestart(target), revisiondata.WithoutRestart(current)): // a second abort would stop the repair
-			return false, fmt.Errorf("the template is already that of the stable revision %s, with podNetwork: Default", hash)
+			return false, refusal.Errorf("the template is already that of the stable revision %s, with podNetwork: Default", hash)
 		case keepSpec:
 			c.warn(cause + "To undo it, deploy podNetwork: Default in a template that works.")
 		default:
@@ -115,7 +115,7 @@ func (c *Change) restoreTemplate(stable []byte, hash, tool string) error {
 		Spec struct{ Template map[string]json.RawMessage } // keeps the fields that the Go types lack
 	}
 	if json.Unmarshal(stable, &data) != nil || data.Spec.Template["spec"] == nil {
-		return fmt.Errorf("the stable revision %s contains no template; apply a manifest that works", hash)
+		return refusal.Errorf("the stable revision %s contains no template; apply a manifest that works", hash)
 	}
 	data.Spec.Template["$patch"] = json.RawMessage(`"replace"`)
 	c.spec["template"] = data.Spec.Template
@@ -131,19 +131,19 @@ func stableRevision(o *daemonset.Objects, plan *daemonset.Plan) (*appsv1.Control
 	r := plan.Rollout
 	switch {
 	case r == nil:
-		return nil, errors.New("the stable revision is unknown without a rollout policy; " + undo)
+		return nil, refusal.New("the stable revision is unknown without a rollout policy; " + undo)
 	case r.Stable == "", r.Phase == rollout.Phase(daemonset.UnreadableRecord):
-		return nil, errors.New("the stable revision is unknown, because no readable record names one; " + undo)
+		return nil, refusal.New("the stable revision is unknown, because no readable record names one; " + undo)
 	case r.IsRejected(): // the plan can be for the stable revision, but the template is not
 	case r.WayBack && r.Phase == rollout.Phase(rollout.Paused):
-		return nil, fmt.Errorf("the stable revision %s is already current; to let its pods return, resume the update", r.Stable)
+		return nil, refusal.Errorf("the stable revision %s is already current; to let its pods return, resume the update", r.Stable)
 	case r.Stable == plan.Revision.Hash, slices.Contains(plan.EqualHashes, r.Stable):
-		return nil, fmt.Errorf("the stable revision %s is already current, and the phase is %s; to go back further, %s", r.Stable, r.Phase, undo)
+		return nil, refusal.Errorf("the stable revision %s is already current, and the phase is %s; to go back further, %s", r.Stable, r.Phase, undo)
 	}
 	if revision := revisionWith(o, r.Stable); revision != nil {
 		return revision, nil
 	}
-	return nil, fmt.Errorf("the stable revision %s was deleted; apply its manifest again", r.Stable)
+	return nil, refusal.Errorf("the stable revision %s was deleted; apply its manifest again", r.Stable)
 }
 
 // revisionWith returns nil if the DaemonSet has no revision with the hash.

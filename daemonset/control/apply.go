@@ -3,8 +3,6 @@ package control
 import (
 	"cmp"
 	"encoding/json"
-	"errors"
-	"fmt"
 	"slices"
 	"strconv"
 
@@ -14,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/strategicpatch"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/internal/refusal"
 )
 
 // ApplyTo returns the snapshot after the change, for tests and previews. It patches the DaemonSet and the pods, and raises the
@@ -23,7 +22,7 @@ import (
 func (c Change) ApplyTo(s daemonset.Snapshot) (daemonset.Snapshot, error) {
 	stored := s.Objects.DaemonSet
 	if stored == nil || c.basis == nil {
-		return daemonset.Snapshot{}, errors.New("a change needs a decision, and a snapshot with a DaemonSet")
+		return daemonset.Snapshot{}, refusal.New("a change needs a decision, and a snapshot with a DaemonSet")
 	}
 	basis, sent := *c.basis, *stored
 	c.basis, basis.UID, sent.UID, sent.ResourceVersion = &basis, cmp.Or(basis.UID, "none"), cmp.Or(sent.UID, "none"), "none"
@@ -58,11 +57,11 @@ func (c Change) ApplyTo(s daemonset.Snapshot) (daemonset.Snapshot, error) {
 func (p PodPatch) applyTo(pods []*corev1.Pod, namespace string) (err error) {
 	i := slices.IndexFunc(pods, func(pod *corev1.Pod) bool { return pod != nil && pod.Namespace == namespace && pod.Name == p.Name })
 	if i < 0 {
-		return fmt.Errorf("the pod %s was deleted meanwhile", p.Name)
+		return refusal.Errorf("the pod %s was deleted meanwhile", p.Name)
 	}
 	old := pods[i]
 	if pods[i], err = patched(old, p.Patch); err == nil && (pods[i].UID != old.UID || pods[i].ResourceVersion != old.ResourceVersion) {
-		err = fmt.Errorf("the pod %s was changed meanwhile", p.Name)
+		err = refusal.Errorf("the pod %s was changed meanwhile", p.Name)
 	}
 	return err
 }

@@ -2,12 +2,12 @@ package control
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/internal/refusal"
 	"github.com/daemonplan/daemonplan/rollout"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
@@ -28,15 +28,15 @@ func Approve(s daemonset.Snapshot, expected string) (Change, error) {
 	approved := strings.Fields(strings.ReplaceAll(ds.Annotations[policy.ApprovedAnnotation], ",", " "))
 	switch {
 	case !slices.Contains([]string{"", attempt}, expected) && (r == nil || expected != r.Approval):
-		return Change{}, fmt.Errorf("the current attempt is %s, not %.80q; nothing was approved", attempt, expected)
+		return Change{}, refusal.Errorf("the current attempt is %s, not %.80q; nothing was approved", attempt, expected)
 	case r == nil, specOf(ds).Approval == "" && !mayHaveOwnPolicy(ds):
-		return Change{}, errors.New("there is nothing to approve, because the rollout policy lacks approval: manual")
+		return Change{}, refusal.New("there is nothing to approve, because the rollout policy lacks approval: manual")
 	case slices.Contains(approved, attempt), slices.Contains(approved, r.Approval):
 		return newChange(ds, "Attempt "+attempt+" is already approved."), nil
 	case r.WayBack, r.Phase == rollout.Complete:
 		return newChange(ds, "Attempt "+attempt+" needs no approval, because it is complete or its revision was stable."), nil
 	case expected != attempt && !awaitsApproval(r):
-		return Change{}, fmt.Errorf("attempt %s does not await approval, its phase is %s; to approve it in advance, name the attempt", attempt, r.Phase)
+		return Change{}, refusal.Errorf("attempt %s does not await approval, its phase is %s; to approve it in advance, name the attempt", attempt, r.Phase)
 	}
 	c := newChange(ds, "Attempt "+attempt+" is approved.")
 	c.annotate(policy.ApprovedAnnotation, attempt)

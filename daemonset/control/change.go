@@ -7,11 +7,11 @@ package control
 
 import (
 	"encoding/json"
-	"errors"
 	"maps"
 
 	appsv1 "k8s.io/api/apps/v1"
 
+	"github.com/daemonplan/daemonplan/daemonset/internal/refusal"
 	"github.com/daemonplan/daemonplan/rollout"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
@@ -42,10 +42,10 @@ func (c Change) Empty() bool { return len(c.annotations)+len(c.spec)+len(c.Pods)
 // status. Patch returns an error if the spec or an annotation has changed since the snapshot.
 func (c Change) Patch(ds *appsv1.DaemonSet) ([]byte, error) {
 	if ds == nil || c.basis == nil || ds.UID == "" || ds.ResourceVersion == "" {
-		return nil, errors.New("a patch needs a decision, and a DaemonSet with a UID and a resource version")
+		return nil, refusal.New("a patch needs a decision, and a DaemonSet with a UID and a resource version")
 	}
 	if ds.UID != c.basis.UID || ds.Generation != c.basis.Generation || !maps.Equal(c.guarded(ds), c.guarded(c.basis)) {
-		return nil, errors.New("the DaemonSet was changed meanwhile, so nothing was written; check its status, and try again")
+		return nil, refusal.New("the DaemonSet was changed meanwhile, so nothing was written; check its status, and try again")
 	}
 	metadata := object{"uid": ds.UID, "resourceVersion": ds.ResourceVersion}
 	patch := object{"metadata": metadata}

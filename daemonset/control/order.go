@@ -3,7 +3,6 @@ package control
 import (
 	"cmp"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -12,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/internal/refusal"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -28,17 +28,17 @@ func RetryRevision(s daemonset.Snapshot, expected string) (Change, error) {
 	r := plan.Rollout
 	switch {
 	case r != nil && r.Phase == rollout.Phase(daemonset.UnreadableRecord):
-		return Change{}, errors.New("the rollout record is unreadable; the status says what to do")
+		return Change{}, refusal.New("the rollout record is unreadable; the status says what to do")
 	case r == nil || r.LastRejected == "":
-		return Change{}, errors.New("there is nothing to retry, because no revision is rejected")
+		return Change{}, refusal.New("there is nothing to retry, because no revision is rejected")
 	}
 	hash := cmp.Or(r.Rejected, r.LastRejected)
 	switch {
 	case expected == "":
 	case expected != hash:
-		return Change{}, fmt.Errorf("the rejected revision is %s, not %.80q; nothing was changed", hash, expected)
+		return Change{}, refusal.Errorf("the rejected revision is %s, not %.80q; nothing was changed", hash, expected)
 	case !r.IsRejected() && r.Undone != hash:
-		return Change{}, fmt.Errorf("another release has followed revision %s; nothing was changed", hash)
+		return Change{}, refusal.Errorf("another release has followed revision %s; nothing was changed", hash)
 	}
 	c := newChange(s.Objects.DaemonSet, "Revision "+hash+" is no longer rejected.")
 	if !r.IsRejected() {

@@ -1,12 +1,12 @@
 package control
 
 import (
-	"fmt"
 	"slices"
 
 	"go.yaml.in/yaml/v3"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/internal/refusal"
 	"github.com/daemonplan/daemonplan/internal/yamltext"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
@@ -66,7 +66,7 @@ func (c *Change) endPause() error {
 	}
 	text := withoutPaused(c.basis.Annotations[policy.Annotation])
 	if spec, err := policy.Parse(text); text == nil || err != nil || spec.Paused { // another field can be an alias of the value
-		return fmt.Errorf("cannot remove the field paused from the annotation %s; set the policy without it", policy.Annotation)
+		return refusal.Errorf("cannot remove the field paused from the annotation %s; set the policy without it", policy.Annotation)
 	}
 	c.annotate(policy.Annotation, string(text))
 	c.warn("The field paused is removed from the rollout policy. Remove it from your manifest, too.")

@@ -1,7 +1,6 @@
 package control
 
 import (
-	"errors"
 	"fmt"
 	"maps"
 	"reflect"
@@ -13,12 +12,13 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/condition"
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
+	"github.com/daemonplan/daemonplan/daemonset/internal/refusal"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
 	"github.com/daemonplan/daemonplan/rollout"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
 
-var errNoDaemonSet = errors.New("the snapshot is invalid, because it has no DaemonSet")
+var errNoDaemonSet = refusal.New("the snapshot is invalid, because it has no DaemonSet")
 
 // Unattended returns a warning if the status shows no response of a program to the rollout policy, or a refusal of "production".
 // Otherwise it is empty. It cannot detect a program that has stopped in the middle of an update.
@@ -54,7 +54,7 @@ func checkFollowed(ds *appsv1.DaemonSet) error {
 	if follower := steer.FollowerOf(ds); follower == steer.BySteering || follower == steer.ByController {
 		return nil
 	}
-	return errors.New("no program follows a rollout policy for this DaemonSet, and kube-controller-manager ignores pauses and approvals; steer it first")
+	return refusal.New("no program follows a rollout policy for this DaemonSet, and kube-controller-manager ignores pauses and approvals; steer it first")
 }
 
 // planOf returns the plan for the rollout policy. If no program follows it, the plan still shows the record.
@@ -76,7 +76,7 @@ func planOf(s daemonset.Snapshot) (daemonset.Plan, error) {
 		plan, err = compute(s, o)
 	}
 	if err == nil && plan.Reason != "" {
-		err = fmt.Errorf("the DaemonSet cannot update now; the reason is %s", plan.Reason)
+		err = refusal.Errorf("the DaemonSet cannot update now; the reason is %s", plan.Reason)
 	}
 	return plan, err
 }
@@ -91,7 +91,7 @@ func planFor(s daemonset.Snapshot, expected string) (daemonset.Plan, error) {
 		hashes = append(hashes, r.Rejected)
 	}
 	if err == nil && expected != "" && !slices.Contains(hashes, expected) {
-		err = fmt.Errorf("the DaemonSet has revision %s, not %.80q; nothing was changed", hashes[0], expected)
+		err = refusal.Errorf("the DaemonSet has revision %s, not %.80q; nothing was changed", hashes[0], expected)
 	}
 	return plan, err
 }
@@ -100,7 +100,7 @@ func planFor(s daemonset.Snapshot, expected string) (daemonset.Plan, error) {
 func policyError(plan *daemonset.Plan) error {
 	for _, w := range plan.Warnings {
 		if w.Reason == daemonset.InvalidPolicy {
-			return errors.New("the rollout policy is invalid: " + w.Detail)
+			return refusal.New("the rollout policy is invalid: " + w.Detail)
 		}
 	}
 	return nil
@@ -108,7 +108,7 @@ func policyError(plan *daemonset.Plan) error {
 
 func checkNotRejected(r *daemonset.Rollout) error {
 	if r.IsRejected() {
-		return fmt.Errorf("revision %s is rejected; deploy another template first, or retry this one", r.Rejected)
+		return refusal.Errorf("revision %s is rejected; deploy another template first, or retry this one", r.Rejected)
 	}
 	return nil
 }

@@ -2,7 +2,6 @@ package control
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -14,6 +13,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset/internal/condition"
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
+	"github.com/daemonplan/daemonplan/daemonset/internal/refusal"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
 	"github.com/daemonplan/daemonplan/internal/deploytool"
 	"github.com/daemonplan/daemonplan/internal/yamltext"
@@ -28,11 +28,11 @@ func Steer(s daemonset.Snapshot, text []byte) (Change, error) {
 		return Change{}, errNoDaemonSet
 	}
 	if len(bytes.TrimSpace(text)) == 0 { // a failed command in a pipe must not remove the canary
-		return Change{}, errors.New("the rollout policy is empty; write {} for a policy without rules")
+		return Change{}, refusal.New("the rollout policy is empty; write {} for a policy without rules")
 	}
 	ds := s.Objects.DaemonSet
 	if steer.HasOwnPolicy(ds) && steer.IsSteered(ds) { // daemonplan-steer would claim the DaemonSet, and both programs would stop
-		return Change{}, fmt.Errorf("%s steers this DaemonSet with its own policy; change that one. If the program no longer runs, set the annotation %s yourself",
+		return Change{}, refusal.Errorf("%s steers this DaemonSet with its own policy; change that one. If the program no longer runs, set the annotation %s yourself",
 			condition.Reporter(ds), policy.Annotation)
 	}
 	c := newChange(ds, "The rollout policy is set. The DaemonSet controller follows it, so the update strategy stays.")
@@ -134,7 +134,7 @@ func HandBack(s daemonset.Snapshot) (Change, error) {
 	c.remove(policy.ApprovedAnnotation)
 	plan, err := planOf(s)
 	if err := checkNotRejected(plan.Rollout); err != nil {
-		return Change{}, fmt.Errorf("all nodes would get the template, but %w", err)
+		return Change{}, refusal.Errorf("all nodes would get the template, but %w", err)
 	}
 	if err != nil {
 		c.warn("This can release an update, without stages, approval or pause.")

@@ -3,7 +3,6 @@ package control
 import (
 	"cmp"
 	"encoding/json"
-	"errors"
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
@@ -11,6 +10,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
+	"github.com/daemonplan/daemonplan/daemonset/internal/refusal"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
 	"github.com/daemonplan/daemonplan/rollout"
 )
@@ -36,15 +36,15 @@ func Verdict(s daemonset.Snapshot, passed bool, expected string) (Change, error)
 	case err != nil:
 		return Change{}, err
 	case cmp.Or(expected, attempt) != attempt:
-		return Change{}, fmt.Errorf("the current attempt is %s, not %.80q; no verdict was given", attempt, expected)
+		return Change{}, refusal.Errorf("the current attempt is %s, not %.80q; no verdict was given", attempt, expected)
 	case plan.Rollout == nil, specOf(ds).Analysis == "" && !steer.HasOwnPolicy(ds):
-		return Change{}, errors.New("a verdict has no effect, because the rollout policy lacks analysis: external")
+		return Change{}, refusal.New("a verdict has no effect, because the rollout policy lacks analysis: external")
 	case plan.Rollout.WayBack:
-		return Change{}, fmt.Errorf("attempt %s takes no verdict, because it is complete or its revision was stable", attempt)
+		return Change{}, refusal.Errorf("attempt %s takes no verdict, because it is complete or its revision was stable", attempt)
 	}
 	pods := judgedPods(s, &plan, passed)
 	if len(pods) == 0 {
-		return Change{}, fmt.Errorf("no pods of attempt %s await this verdict; its phase is %s", attempt, plan.Rollout.Phase)
+		return Change{}, refusal.Errorf("no pods of attempt %s await this verdict; its phase is %s", attempt, plan.Rollout.Phase)
 	}
 	word, labels := "failed", object{rollout.FailedLabel: plan.Revision.Hash, rollout.PassedLabel: nil}
 	if passed {

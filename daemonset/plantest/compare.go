@@ -1,6 +1,7 @@
 package plantest
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -23,17 +24,20 @@ var (
 // result is what a test compares with a golden file.
 type result struct {
 	text    string
+	marked  string           // the text with marks around the sentences of the library; if it is empty, all words count
 	plans   []daemonset.Plan // that the text describes, if they are known
 	fixture string           // hashes in this text do not depend on the version
 }
 
 func describe(plans ...daemonset.Plan) result {
-	var texts []string
+	var texts, marked []string
 	for _, plan := range plans {
 		rememberPlan(plan)
-		texts = append(texts, daemonset.Describe(plan)+origin{template: withoutRevision(plan.Template)}.digestLine("template"))
+		digest := origin{template: withoutRevision(plan.Template)}.digestLine("template")
+		texts = append(texts, daemonset.Describe(plan)+digest)
+		marked = append(marked, daemonset.Describe(markPlan(plan))+digest)
 	}
-	return result{text: strings.Join(texts, "\n"), plans: plans}
+	return result{text: strings.Join(texts, "\n"), marked: strings.Join(marked, "\n"), plans: plans}
 }
 
 // content returns the text for a new file.
@@ -47,28 +51,36 @@ func (r result) content() string {
 	return strings.Join(lines, "")
 }
 
-// diff returns the differences from the content of a file, except those that the version of k8s.io/api causes.
+// diff returns the differences from the content of a file, except reworded sentences and those that the version of k8s.io/api causes.
 func (r result) diff(file string) string {
 	if file == r.text {
 		return ""
 	}
-	want, got := revisionDigest.ReplaceAllString(file, ""), r.text
+	want, got := revisionDigest.ReplaceAllString(file, ""), cmp.Or(r.marked, r.text)
 	if !templateDigest.MatchString(want) || !templateDigest.MatchString(got) {
 		want, got = templateDigest.ReplaceAllString(want, ""), templateDigest.ReplaceAllString(got, "")
 	}
 	names := r.namesIn(file)
 	if len(names) == 0 {
-		return diffLines(want, got)
+		return r.diffLines(want, got)
 	}
 	want, got = sortNames(want), sortNames(r.rename(got, names))
 	if r.plans == nil { // the sum of a customized pod covers the revision hash, and only the plan has the rest
 		want, got = podSum.ReplaceAllString(want, "$1"), podSum.ReplaceAllString(got, "$1")
 		resized := slices.ContainsFunc(names, func(n renaming) bool { return len(n.ours) != len(n.theirs) })
-		if resized && slices.Equal(strings.Fields(want), strings.Fields(got)) { // columns and line breaks move
+		if resized && slices.Equal(strings.Fields(want), strings.Fields(r.printed(got))) { // columns and line breaks move
 			return ""
 		}
 	}
-	return diffLines(want, got)
+	return r.diffLines(want, got)
+}
+
+// printed returns a part of the compared text as a file has it.
+func (r result) printed(text string) string {
+	if r.marked == "" {
+		return text
+	}
+	return withoutMarks(text)
 }
 
 // renaming contains the hashes of one template in the test and in the file.

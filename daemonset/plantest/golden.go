@@ -40,6 +40,9 @@ func must(t T, err error) {
 // The values 0, f, false, n, no and off count as not set.
 // Review the changes before you commit them, because a changed file is changed behaviour.
 //
+// Golden ignores the wording of the library's sentences: the notes of its events, and the details of its warnings and findings.
+// It ignores an error about a policy annotation only if [Snapshot] or [Load] has seen that annotation. Your own errors must match exactly.
+//
 // Revision hashes depend on the version of k8s.io/api. A hash in the file also matches if one of v0.35 to v0.38 computes it
 // for the same template. Golden also writes a digest of each template, so that the file matches in later versions too.
 // Without digests, a changed template can pass if the text of the plan stays the same.
@@ -49,7 +52,7 @@ func Golden(t T, file string, plan daemonset.Plan) {
 	describe(plan).check(t, file)
 }
 
-// GoldenText does the same as [Golden] for any text, for example of a simulation.
+// GoldenText does the same as [Golden] for any text, for example of a simulation. It compares all words, also in sentences of the library.
 // It writes the text without digests, so hashes match only across v0.35 to v0.38 of k8s.io/api, with quantities below 100Ti.
 //
 // To match a hash of another version, it can need the template. It knows the templates that [DaemonSet], [Pod], [Snapshot],
@@ -97,10 +100,14 @@ type lineDiff struct {
 }
 
 // diffLines returns the lines that differ, each difference after up to three unchanged lines.
-func diffLines(want, got string) string {
+func (r result) diffLines(want, got string) string {
 	d := &lineDiff{}
-	cmp.Equal(strings.Split(want, "\n"), strings.Split(got, "\n"), cmp.Reporter(d))
-	return d.lines.String()
+	options := cmp.Options{cmp.Reporter(d)}
+	if r.marked != "" {
+		options = append(options, cmp.Comparer(sameExceptProse))
+	}
+	cmp.Equal(strings.Split(want, "\n"), strings.Split(got, "\n"), options)
+	return r.printed(d.lines.String())
 }
 
 func (d *lineDiff) PushStep(step cmp.PathStep) { d.path = append(d.path, step) }

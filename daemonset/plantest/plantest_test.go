@@ -109,7 +109,7 @@ func TestBuilders(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			plantest.Golden(t, "testdata/"+tt.want+".txt", plantest.Compute(t, tt.give))
+			plantest.GoldenWithProse(t, "testdata/"+tt.want+".txt", plantest.Compute(t, tt.give))
 		})
 	}
 	complete := plantest.Compute(t, tests[0].give)

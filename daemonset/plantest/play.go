@@ -32,7 +32,7 @@ type Player struct {
 	ownPolicy bool // the caller has set Options.Policy
 	start     time.Time
 	images    string // see simulate.Model.CrashImages
-	text      string
+	marked    string // see result.marked
 }
 
 // Play returns a Player that starts with a snapshot. If that has no pods, the first step installs the DaemonSet.
@@ -83,7 +83,7 @@ func (p *Player) Crash(node string) {
 	p.t.Helper()
 	pods := p.podsOn(node)
 	if len(pods) == 0 {
-		p.t.Fatalf("plantest: cannot crash a pod, because the node %q has none:\n%s", node, p.text)
+		p.t.Fatalf("plantest: cannot crash a pod, because the node %q has none:\n%s", node, p.text())
 	}
 	p.crash(func(pod *corev1.Pod) bool { return pod == pods[len(pods)-1] })
 	p.step("crash the pod on "+node, 0)
@@ -125,7 +125,7 @@ func (p *Player) Do(name string, command func(daemonset.Snapshot) (control.Chang
 	p.t.Helper()
 	change, err := command(p.Snapshot)
 	if err != nil {
-		p.step(name, 0, "REFUSED: "+hashPattern.ReplaceAllString(err.Error(), "HASH"))
+		p.step(name, 0, "REFUSED: "+hashPattern.ReplaceAllString(markRefusal(err), "HASH"))
 		return
 	}
 	p.Snapshot, err = change.ApplyTo(p.Snapshot)
@@ -134,10 +134,13 @@ func (p *Player) Do(name string, command func(daemonset.Snapshot) (control.Chang
 }
 
 // Golden compares the text of all steps with a file, as [GoldenText] does. The text contains no revision hashes.
+// Golden ignores the wording of the library's sentences, such as a refusal of package control. Your own errors must match exactly.
 func (p *Player) Golden(file string) {
 	p.t.Helper()
-	GoldenText(p.t, file, p.text)
+	result{text: p.text(), marked: p.marked}.check(p.t, file)
 }
+
+func (p *Player) text() string { return withoutMarks(p.marked) }
 
 // step lets the programs work for some time, and notes the result.
 func (p *Player) step(name string, d time.Duration, notes ...string) {
@@ -150,7 +153,7 @@ func (p *Player) step(name string, d time.Duration, notes ...string) {
 		phase = string(rollout.Complete)
 	}
 	if rolledBack {
-		notes = append(notes, "The update failed, and was rolled back.")
+		notes = append(notes, prose("The update failed, and was rolled back")+".") // with the period, no line of nodes matches
 	}
 	for _, nodes := range inspect.GroupBy(r.Nodes, p.describeNode) {
 		var names []string
@@ -159,9 +162,9 @@ func (p *Player) step(name string, d time.Duration, notes ...string) {
 		}
 		notes = append(notes, strings.Join(names, ", ")+": "+p.describeNode(&nodes[0]))
 	}
-	p.text += fmt.Sprintf("%-9s %s -> %s\n", p.Snapshot.Now.Sub(p.start), name, phase)
+	p.marked += fmt.Sprintf("%-9s %s -> %s\n", p.Snapshot.Now.Sub(p.start), name, phase)
 	for _, note := range notes {
-		p.text += "            " + note + "\n"
+		p.marked += "            " + note + "\n"
 	}
 }
 
@@ -190,6 +193,6 @@ func imagesOf(spec *corev1.PodSpec) string { return strings.Join(method.Images(s
 func (p *Player) check(err error) {
 	p.t.Helper()
 	if err != nil {
-		p.t.Fatalf("plantest: %v\n%s", err, p.text)
+		p.t.Fatalf("plantest: %v\n%s", err, p.text())
 	}
 }

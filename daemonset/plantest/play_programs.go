@@ -46,7 +46,7 @@ func (p *Player) simulate(limit time.Duration) simulate.Result {
 	r, err := simulate.Run(context.Background(), p.Snapshot, o) //nolint:forbidigo // T has no context, and the limit ends the simulation
 	p.check(err)
 	for _, v := range r.Audit.Violations {
-		p.t.Errorf("plantest: a plan violates %s: %+v\n%s", v.Rule, v, p.text)
+		p.t.Errorf("plantest: a plan violates %s: %+v\n%s", v.Rule, v, p.text())
 	}
 	p.Snapshot = r.Final
 	p.report()

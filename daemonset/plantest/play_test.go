@@ -118,7 +118,7 @@ func TestPlay(t *testing.T) {
 			s, v1 := threeNodes(tt.give)
 			p := plantest.Play(t, s, tt.options)
 			tt.script(p, v1)
-			p.Golden("testdata/play/" + tt.name + ".txt")
+			plantest.GoldenText(t, "testdata/play/"+tt.name+".txt", p.Text())
 			again, _ := threeNodes(tt.give)
 			require.Equal(t, again, s, "the snapshot is not modified")
 		})
@@ -172,7 +172,7 @@ spec:
 	s := plantest.Load(t, file)
 	p := plantest.Play(t, s, daemonset.Options{})
 	twoReleases(p, s.Objects.DaemonSet)
-	p.Golden("testdata/play/loaded.txt")
+	plantest.GoldenText(t, "testdata/play/loaded.txt", p.Text())
 }
 
 // TestPlayKeepsRevisions applies the first manifest again. With the defaults of diff.Apply, it would be a new release.

@@ -36,6 +36,7 @@ func Snapshot(ds *appsv1.DaemonSet, objects ...runtime.Object) daemonset.Snapsho
 	if status := compute(s).Status; status != nil {
 		s.Objects.DaemonSet.Status = *status
 	}
+	rememberPolicy(ds)
 	return s
 }
 

@@ -49,6 +49,7 @@ func rememberRevision(revision *appsv1.ControllerRevision) {
 func rememberObjects(o daemonset.Objects) {
 	if o.DaemonSet != nil {
 		remember(&o.DaemonSet.Spec.Template)
+		rememberPolicy(o.DaemonSet)
 	}
 	for _, revision := range o.Revisions {
 		rememberRevision(revision)

@@ -15,6 +15,7 @@ const maxNames = 5 // in a list of nodes or pods
 
 // Describe returns the text form of a result for golden files: the summary, and then the states of each node with their
 // start. Programs should read the JSON form, which also contains the events and the curve.
+// A new release does not reword the text.
 func Describe(r Result) string {
 	b := &strings.Builder{}
 	fmt.Fprintf(b, "simulated  %s/%s  %s\n", r.DaemonSetRef.Namespace, r.DaemonSetRef.Name, r.Revision.Name)
