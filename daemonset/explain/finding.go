@@ -40,8 +40,12 @@ type Label struct {
 }
 
 // OfFinding explains a finding about a node and a pod template. If spec or node is nil, the explanation has fewer
-// details.
+// details. [Nodes] gives more exact advice about labels, because it knows those of the other nodes.
 func OfFinding(f placement.Finding, spec *corev1.PodSpec, node *corev1.Node) Finding {
+	return ofFinding(f, spec, node, nil)
+}
+
+func ofFinding(f placement.Finding, spec *corev1.PodSpec, node *corev1.Node, cluster *labelPrefixes) Finding {
 	meaning, _ := OfCode(f.Code)
 	explained := Finding{Code: f.Code, Field: f.Field, Problem: clause(meaning.Means), Remedy: meaning.Next}
 	if spec == nil {
@@ -54,7 +58,7 @@ func OfFinding(f placement.Finding, spec *corev1.PodSpec, node *corev1.Node) Fin
 	case f.Code == placement.NodeNameMismatch && spec.NodeName != "":
 		explained.Problem = "spec.nodeName of the pod template is " + spec.NodeName
 	case found && f.Code != placement.InvalidNodeAffinity:
-		explained.explainRequirement(requirement, node)
+		explained.explainRequirement(requirement, node, cluster)
 		explained.explainTerms(len(termsOf(spec)))
 	case f.Contention != nil:
 		explained.Problem += ": " + f.Contention.Subject
@@ -124,7 +128,7 @@ func taintOwner(key string) (owner, when string) {
 	return "Find out who has set the taint, and why. If it is your own, you can remove it, which lets other pods onto the node too.", everywhere
 }
 
-const checkProgram = "If it stays, check that program, because a removal by hand skips its work."
+const checkProgram = "If it stays, check that the program is installed and works, because a removal by hand skips its work."
 
 // clause returns a sentence as a part of another one.
 func clause(sentence string) string {

@@ -120,6 +120,7 @@ type explainer struct {
 	rollout  *daemonset.Rollout
 	operator string // see inspect.Operator
 	now      time.Time
+	prefixes labelPrefixes
 
 	leftOut, needHelp map[string]daemonset.Reason // by node
 }
@@ -129,6 +130,7 @@ func newExplainer(s daemonset.Snapshot, p daemonset.Plan, o status.Options) *exp
 	if r := p.Rollout; r != nil {
 		e.leftOut, e.needHelp = reasonsByNode(r.LeftOutBy), reasonsByNode(r.NeedHelpBy)
 	}
+	e.prefixes = labelPrefixes{nodes: s.Objects.Nodes, unused: map[string]bool{}}
 	e.problems = map[string][]status.Problem{}
 	for _, problem := range status.FromPlan(s, p, o).Problems {
 		e.problems[problem.Node] = append(e.problems[problem.Node], problem)
@@ -164,7 +166,7 @@ func (e *explainer) node(report *daemonset.NodeReport) NodeExplanation {
 	}
 	explanation.LeftOut, explanation.NeedsHelp = e.leftOut[report.Name], e.needHelp[report.Name]
 	for _, f := range report.Placement.Findings {
-		explanation.Findings = append(explanation.Findings, OfFinding(f, &e.template, e.Nodes[report.Name]))
+		explanation.Findings = append(explanation.Findings, ofFinding(f, &e.template, e.Nodes[report.Name], &e.prefixes))
 	}
 	for i := range report.Pods {
 		explanation.Pods = append(explanation.Pods, e.pod(report, i))

@@ -80,6 +80,30 @@ func TestOwnerOfALabel(t *testing.T) {
 	}
 }
 
+func TestLabelThatNoProgramSets(t *testing.T) {
+	const feature = "feature.node.kubernetes.io/usb"
+	const install, check = "^No node has.*Install or repair it, or set the node label .* to yes by hand", "check that program instead"
+	for _, tt := range []struct{ selected, onOtherNode, want string }{
+		{feature, "pool", install},
+		{feature, "nvidia.com/gpu.present", install},
+		{feature, feature, check},
+		{feature, "feature.node.kubernetes.io/cpu", check},
+		{"nvidia.com/gpu.present", feature, install},
+		{"karpenter.sh/nodepool", "pool", install},
+		{corev1.LabelTopologyZone, "pool", "label each node with its true location"},
+		{corev1.LabelTopologyZone, corev1.LabelTopologyRegion, "^Do not change"},
+	} {
+		ds := plantest.DaemonSet("demo/agent", plantest.Select(tt.selected, "yes"))
+		s := plantest.Snapshot(ds, ds, plantest.Node("a"), plantest.Node("b", plantest.Label(tt.onOtherNode, "yes")))
+		assert.Regexp(t, tt.want, explain.Nodes(s, plantest.Compute(t, s))[0].Findings[0].Remedy, tt)
+		added, err := explain.AddedNode(s, daemonset.Options{}, plantest.Node("c"))
+		require.NoError(t, err)
+		assert.Regexp(t, tt.want, added.Findings[0].Remedy, tt)
+	}
+	alone := firstFinding(t, &corev1.PodSpec{NodeSelector: map[string]string{feature: "yes"}}, plantest.Node("a"))
+	assert.Contains(t, alone.Remedy, "If it is installed, check it. Otherwise install it, or set", "one node says nothing about the others")
+}
+
 // texts returns the outputs of explain and of the summary of the status.
 func texts(t *testing.T, s daemonset.Snapshot) []string {
 	t.Helper()

@@ -3,6 +3,7 @@ package explain
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -28,7 +29,7 @@ var (
 )
 
 // explainRequirement explains a requirement of the node selector or node affinity that the node does not meet.
-func (f *Finding) explainRequirement(r corev1.NodeSelectorRequirement, node *corev1.Node) {
+func (f *Finding) explainRequirement(r corev1.NodeSelectorRequirement, node *corev1.Node, cluster *labelPrefixes) {
 	if strings.Contains(f.Field, ".matchFields[") {
 		f.explainNameRequirement(r, node)
 		return
@@ -64,25 +65,62 @@ func (f *Finding) explainRequirement(r corev1.NodeSelectorRequirement, node *cor
 	}
 	f.Problem = fmt.Sprintf("the %s requires %s %s", source, label, condition)
 	f.Has = labelText(r.Key, node)
-	f.adviseLabel(r, cmp.Or(node, &corev1.Node{}), source)
+	f.adviseLabel(r, cmp.Or(node, &corev1.Node{}), source, cluster)
 }
 
 // adviseLabel turns the change of a label in Remedy into advice. Only the owner of a label may change it.
-func (f *Finding) adviseLabel(r corev1.NodeSelectorRequirement, node *corev1.Node, source string) {
+func (f *Finding) adviseLabel(r corev1.NodeSelectorRequirement, node *corev1.Node, source string, cluster *labelPrefixes) {
 	value, exists := node.Labels[r.Key]
 	otherWay := " If the pod must run here, change the " + source + " in the pod template."
 	switch {
+	case strings.HasPrefix(r.Key, "topology.kubernetes.io/") && cluster.lacks(r.Key):
+		f.Label, f.Remedy = nil, "No node has a label with this prefix. In a cloud, install or repair the cloud controller manager. "+
+			"Elsewhere, label each node with its true location."+otherWay
 	case fixedNodeKey.MatchString(r.Key), r.Key == "type" && slices.Contains(r.Values, "virtual-kubelet"):
 		f.Label, f.Remedy = nil, "Do not change this label, because it describes the platform, role or location of the node."+otherWay
 	case pauseValue.MatchString(value):
 		f.Remedy = "An operator has probably paused the node with this label. Check that operator, because a change by hand overrides its pause."
 	case programKey.MatchString(r.Key):
-		f.Remedy = "A program probably owns this label, so check that program instead of changing it." + otherWay
+		f.Remedy = programAdvice(r.Key, f.Remedy, node, cluster) + otherWay
 	case exists || roleKey.MatchString(r.Key):
 		f.Remedy = "Find out who owns this label, because an operator or other workloads can depend on it. If it is your own, " + f.Remedy + "."
 	default:
 		f.Remedy = "If an operator sets this label, check that operator. If it is your own, " + f.Remedy + "."
 	}
+}
+
+// programAdvice is for a label that programs usually set. Only labels with the same prefix show that such a program is installed.
+func programAdvice(key, change string, node *corev1.Node, cluster *labelPrefixes) string {
+	switch {
+	case cluster.lacks(key):
+		return "No node has a label with this prefix, so the program that sets such labels is probably missing or does not work. " +
+			"Install or repair it, or " + change + " by hand."
+	case cluster == nil && !hasPrefixOf(key, node):
+		return "A program usually sets this label. If it is installed, check it. Otherwise install it, or " + change + " by hand."
+	}
+	return "A program probably owns this label, so check that program instead of changing it."
+}
+
+// labelPrefixes knows which prefixes the labels of all nodes have. Nil means that the nodes are unknown.
+type labelPrefixes struct {
+	nodes  []*corev1.Node
+	unused map[string]bool // by label; the results of lacks
+}
+
+// lacks reports whether it is known that no node has a label with the prefix of this key.
+func (l *labelPrefixes) lacks(key string) bool {
+	if l == nil {
+		return false
+	}
+	if _, ok := l.unused[key]; !ok {
+		l.unused[key] = !slices.ContainsFunc(l.nodes, func(node *corev1.Node) bool { return node != nil && hasPrefixOf(key, node) })
+	}
+	return l.unused[key]
+}
+
+func hasPrefixOf(key string, node *corev1.Node) bool {
+	prefix := key[:strings.Index(key, "/")+1]
+	return slices.ContainsFunc(slices.Sorted(maps.Keys(node.Labels)), func(other string) bool { return strings.HasPrefix(other, prefix) })
 }
 
 // explainNameRequirement explains a match field, which can only be the node name.
