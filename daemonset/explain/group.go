@@ -8,11 +8,14 @@ import (
 	"time"
 
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
+	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 	"github.com/daemonplan/daemonplan/daemonset/status"
 	"github.com/daemonplan/daemonplan/internal/kube"
+	"github.com/daemonplan/daemonplan/placement"
 )
 
 // Group contains the nodes with the same explanation, except for names, times, problems and Finding.Has.
+// The values of their taints can differ in such names and times. Finding.Problem then names the first node as an example.
 type Group struct {
 	Explanation NodeExplanation  `json:"story"` // of the first node
 	Nodes       []string         `json:"nodes"`
@@ -27,7 +30,7 @@ type Group struct {
 func Grouped(nodes []NodeExplanation) []Group {
 	var groups []Group
 	for _, equal := range inspect.GroupBy(nodes, (*NodeExplanation).groupKey) {
-		g := Group{Explanation: equal[0], From: equal[0].Until, Until: equal[0].Until}
+		g := Group{Explanation: example(equal), From: equal[0].Until, Until: equal[0].Until}
 		for i := range equal {
 			g.Nodes = append(g.Nodes, equal[i].Node)
 			g.Problems = append(g.Problems, equal[i].Problems...)
@@ -39,6 +42,27 @@ func Grouped(nodes []NodeExplanation) []Group {
 		return cmp.Or(cmp.Compare(a.rank(), b.rank()), cmp.Compare(len(b.Nodes), len(a.Nodes)))
 	})
 	return groups
+}
+
+// example returns the first explanation, and marks each finding whose text is not true of all nodes.
+func example(equal []NodeExplanation) NodeExplanation {
+	first := equal[0]
+	first.Findings = slices.Clone(first.Findings)
+	for i := range first.Findings {
+		f := &first.Findings[i]
+		if slices.ContainsFunc(equal, func(e NodeExplanation) bool { return e.Findings[i].Problem != f.Problem }) {
+			f.Problem = "on " + first.Node + ", for example, " + f.Problem
+		}
+	}
+	return first
+}
+
+// pattern returns the problem without what belongs to one node, such as the time that the cluster autoscaler puts into its taint.
+func (f *Finding) pattern(node string) string {
+	if f.Toleration == nil && f.Code != placement.NodeLabelPresence { // the text quotes no value of the node
+		return f.Problem
+	}
+	return plain.WithoutIDs(f.Problem, node)
 }
 
 func (g *Group) rank() int {
@@ -61,7 +85,7 @@ func (e *NodeExplanation) groupKey() string {
 		fmt.Fprintln(&key, e.Method)
 	}
 	for i := range e.Findings {
-		fmt.Fprintf(&key, "%s %q %q %q\n", e.Findings[i].Code, e.Findings[i].Field, e.Findings[i].Problem, e.Findings[i].Remedy)
+		fmt.Fprintf(&key, "%s %q %q %q\n", e.Findings[i].Code, e.Findings[i].Field, e.Findings[i].pattern(e.Node), e.Findings[i].Remedy)
 	}
 	for _, p := range e.Pods {
 		fmt.Fprintln(&key, p.State, p.Health, p.Counts)

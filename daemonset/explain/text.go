@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 	"github.com/daemonplan/daemonplan/daemonset/status"
 	"github.com/daemonplan/daemonplan/internal/kube"
@@ -51,22 +52,31 @@ func DescribeCauses(groups []Group, names int) string {
 		lines.WriteString(DescribeGroups(groups[i:i+1], names))
 		faults := slices.DeleteFunc(slices.Clone(groups[i].Problems), func(p status.Problem) bool { return p.Next == "" && p.Evidence == "" })
 		for _, equal := range status.Grouped(faults) {
-			var nodes []string
-			since := equal[0].Since
-			for j := range equal {
-				nodes, since = append(nodes, equal[j].Node), kube.Earlier(since, equal[j].Since)
-			}
+			nodes := inspect.Texts(equal, func(p status.Problem) string { return p.Node })
 			cause := "cause: " + equal[0].Label()
 			if len(groups[i].Nodes) > 1 {
 				cause += " on " + plain.Nodes(slices.Compact(nodes), names)
 			}
-			lines.Add(1, plain.Words(cause, plain.For(since, groups[i].Explanation.At)))
+			lines.Add(1, plain.Words(cause, lasted(equal, groups[i].Explanation.At)))
 			for _, line := range equal[0].Lines() {
 				lines.Add(2, line)
 			}
 		}
 	}
 	return lines.String()
+}
+
+// lasted says how long the oldest of the problems has lasted.
+func lasted(problems []status.Problem, now time.Time) string {
+	var first, last time.Time
+	for i := range problems {
+		first, last = kube.Earlier(first, problems[i].Since), kube.Later(last, problems[i].Since)
+	}
+	longest := plain.For(first, now)
+	if longest == plain.For(last, now) {
+		return longest
+	}
+	return strings.Replace(longest, "for ", "for up to ", 1)
 }
 
 // DescribeRemarks returns each remark as a line of text.
@@ -80,6 +90,28 @@ func DescribeRemarks(remarks []Remark) string {
 		lines.Add(0, fmt.Sprintf("%s: %s: %s %s", subject, r.Reason, r.Why.Means, r.Why.Next))
 	}
 	return lines.String()
+}
+
+// DescribeRemarkGroups is like [DescribeRemarks], but has one line for all pods with the same reason. It lists the given
+// number of pods; a negative number lists all.
+func DescribeRemarkGroups(remarks []Remark, names int) string {
+	const pod = string(daemonset.PodKind) + " "
+	key := func(r *Remark) string {
+		if strings.HasPrefix(r.Subject, pod) {
+			return string(r.Reason)
+		}
+		return fmt.Sprint(*r)
+	}
+	var combined []Remark
+	for _, equal := range inspect.GroupBy(remarks, key) {
+		first := equal[0]
+		if len(equal) > 1 && strings.HasPrefix(first.Subject, pod) {
+			pods := inspect.Texts(equal, func(r Remark) string { return plain.Join(" on ", strings.TrimPrefix(r.Subject, pod), r.Detail) })
+			first.Subject, first.Detail = plain.Named(pods, "pod", names), ""
+		}
+		combined = append(combined, first)
+	}
+	return DescribeRemarks(combined)
 }
 
 // untilText says when the first and the last node stop waiting. If the times are zero, the text is empty.

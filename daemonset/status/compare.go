@@ -16,6 +16,9 @@ import (
 // maxChance is the highest probability of a coincidence at which a difference between nodes is reported.
 const maxChance = 0.05
 
+// failsOn begins the result of a comparison.
+const failsOn = "fails on "
+
 // comparison compares the nodes on which one revision fails with those on which it works.
 type comparison struct {
 	failing []*Problem
@@ -194,5 +197,5 @@ func (c comparison) text(differences []*difference, desired int) string {
 	if len(first.faults) == len(c.failing) && len(c.working) > 1 && rest == "" {
 		working = "all " + working
 	}
-	return "fails on " + failing + " with " + strings.Join(names, " and ") + ", works on " + working + rest
+	return failsOn + failing + " with " + strings.Join(names, " and ") + ", works on " + working + rest
 }

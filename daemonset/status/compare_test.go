@@ -32,10 +32,16 @@ func cluster(tb testing.TB, groups ...group) daemonset.Snapshot {
 	tb.Helper()
 	ds := plantest.DaemonSet("demo/agent")
 	ds.Spec.Template.Spec.Tolerations = []corev1.Toleration{{Operator: corev1.TolerationOpExists}}
-	s := plantest.Snapshot(ds, ds)
+	return clusterOf(ds, groups...)
+}
+
+// clusterOf is like cluster, for any DaemonSet.
+func clusterOf(ds *appsv1.DaemonSet, groups ...group) daemonset.Snapshot {
+	s, count := plantest.Snapshot(ds, ds), 0
 	for _, g := range groups {
 		for range g.nodes {
-			name := fmt.Sprintf("n%04d", len(s.Objects.Nodes))
+			name := fmt.Sprintf("n%04d", count)
+			count++
 			node, pod := plantest.Node(name, plantest.Label(corev1.LabelOSStable, "linux")), plantest.Pod(ds, name)
 			node.CreationTimestamp, pod.CreationTimestamp = ago(100*time.Hour), ago(time.Hour)
 			node.Status.NodeInfo = corev1.NodeSystemInfo{Architecture: "amd64", KernelVersion: "6.1", KubeletVersion: "v1.36.0", ContainerRuntimeVersion: "cri-o://1"}
@@ -44,7 +50,7 @@ func cluster(tb testing.TB, groups ...group) daemonset.Snapshot {
 				change(&one)
 			}
 			o := &s.Objects
-			o.Nodes, o.Pods, o.OtherPods = append(o.Nodes, node), append(o.Pods, one.Pods...), append(o.OtherPods, one.OtherPods...)
+			o.Nodes, o.Pods, o.OtherPods = append(o.Nodes, one.Nodes...), append(o.Pods, one.Pods...), append(o.OtherPods, one.OtherPods...)
 			o.Events = append(o.Events, one.Events...)
 		}
 	}
@@ -186,7 +192,7 @@ func TestComparison(t *testing.T) {
 		{"port of another protocol", []group{nodes(1, besidePort(9100, "Running"), noPort, func(o *daemonset.Objects) { o.OtherPods[0].Spec.Containers[0].Ports[0].Protocol = "UDP" })}, "^$", "^Use another host port"},
 		{"port of an init container", []group{nodes(1, besidePort(80, "Running"), noPort, func(o *daemonset.Objects) { o.OtherPods[0].Spec.InitContainers = port(9100) })}, "^$", "^Use another host port"},
 		{"port on another node", []group{nodes(1, besidePort(80, "Running"), noPort), nodes(1, besidePort(9100, "Running"))}, "^$", "^Use another host port"},
-		{"port of the old pod", []group{nodes(1, besideOldPod, noPort)}, "9100/TCP is used by the pod demo/old$", "maxSurge"},
+		{"port of the old pod", []group{nodes(1, besideOldPod, noPort)}, "9100/TCP is used by the pod demo/old of the DaemonSet agent$", "maxSurge"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			s := cluster(t, tt.give...)

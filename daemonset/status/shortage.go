@@ -92,7 +92,7 @@ func (e *evaluation) addPortHolders(p *Problem, pod *corev1.Pod) {
 			continue
 		}
 		holder := slices.MinFunc(holders, func(a, b hostPort) int { return cmp.Compare(a.holder(), b.holder()) })
-		p.note("", fmt.Sprintf("the host port %d/%s is used by the pod %s", own.number, own.protocol, holder.holder()))
+		p.note("", fmt.Sprintf("the host port %d/%s is used by the pod %s", own.number, own.protocol, holder.withOwner()))
 		p.Next = "Give one of the two pods another host port, or keep one of them off the node. Change their owners, because a deleted pod returns."
 		if metav1.IsControlledBy(holder.pod, e.ds) {
 			p.Next = "An earlier pod of the DaemonSet holds the port. If maxSurge keeps that pod, use maxUnavailable instead."
@@ -109,6 +109,15 @@ type hostPort struct {
 }
 
 func (h hostPort) holder() string { return h.pod.Namespace + "/" + h.pod.Name }
+
+// withOwner adds the controller to the holder, because users must change that. The node of a static pod does not count.
+func (h hostPort) withOwner() string {
+	owner := metav1.GetControllerOfNoCopy(h.pod)
+	if owner == nil || owner.Name == "" || owner.Kind == "Node" {
+		return h.holder()
+	}
+	return h.holder() + " of the " + owner.Kind + " " + owner.Name
+}
 
 func (h hostPort) conflictsWith(other hostPort) bool {
 	return h.number == other.number && h.protocol == other.protocol && (h.address == other.address || h.address == "" || other.address == "")

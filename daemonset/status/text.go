@@ -44,7 +44,7 @@ func DescribeCauses(r Report, problems int) string {
 		for j, line := range equal[0].lines(r.At) {
 			lines.Add(1, line)
 			if j == 0 && len(equal) > 1 {
-				lines.Add(2, "affected: "+plain.Nodes(nodesOf(equal), names))
+				lines.Add(2, "affected: "+affected(equal, names))
 			}
 		}
 	}

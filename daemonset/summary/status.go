@@ -128,9 +128,18 @@ func (p *page) problems(all []status.Problem, now time.Time) {
 		}
 		p.groups(gs)
 		first := same[0]
-		text := plain.Join(": ", plain.For(first.Since, now), first.Text)
+		text := plain.Join(": ", plain.Words(example(same, now), plain.For(first.Since, now)), first.Text)
 		for _, text := range slices.Concat([]string{text}, strings.Split(first.Evidence, "\n"), []string{first.Next}) {
 			p.paragraph(cell{}, text)
 		}
 	}
+}
+
+// example names the first node of a group if its diagnosis is not that of all nodes. Otherwise it is empty.
+func example(same []status.Problem, now time.Time) string {
+	shown := func(f status.Problem) [3]string { return [...]string{plain.For(f.Since, now), f.Text, f.Evidence} }
+	if !slices.ContainsFunc(same, func(f status.Problem) bool { return shown(f) != shown(same[0]) }) {
+		return ""
+	}
+	return "on " + cmp.Or(same[0].Node, "pod "+same[0].Pod)
 }

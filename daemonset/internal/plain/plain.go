@@ -46,10 +46,14 @@ func Clip(s string) string {
 func ClipMiddle(s string) string { return keepEnds(s, 45, 150) }
 
 // Message is like ClipMiddle, but keeps enough for the last lines of a log.
-func Message(s string) string { return keepEnds(s, 400, 400) }
+func Message(s string) string { return keepEnds(s, messageEnd, messageEnd) }
+
+const (
+	messageEnd = 400 // bytes
+	dots       = " ... "
+)
 
 func keepEnds(s string, start, end int) string {
-	const dots = " ... "
 	if len(s) <= start+len(dots)+end {
 		return s
 	}
@@ -94,8 +98,11 @@ func Count(n int, noun string) string {
 
 // Nodes returns the number of nodes and the first names, such as "3 nodes (a, b and 1 more)". The limit is the
 // number of names. If it is negative, there is no limit.
-func Nodes(names []string, limit int) string {
-	text := Count(len(names), "node")
+func Nodes(names []string, limit int) string { return Named(names, "node", limit) }
+
+// Named is like [Nodes], with another noun.
+func Named(names []string, noun string, limit int) string {
+	text := Count(len(names), noun)
 	if limit == 0 {
 		return text
 	}

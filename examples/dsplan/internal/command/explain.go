@@ -65,7 +65,7 @@ func (v *explainView) text(p planned) string {
 		rollout = "rollout: " + p.plan.Rollout.String() + "\n"
 	}
 	if v.explainsAll() {
-		return rollout + explain.DescribeRemarks(explain.Remarks(p.plan)) + explain.DescribeCauses(explain.Grouped(nodes), v.maxNames)
+		return rollout + explain.DescribeRemarkGroups(explain.Remarks(p.plan), v.maxNames) + explain.DescribeCauses(explain.Grouped(nodes), v.maxNames)
 	}
 	return rollout + strings.Join(each(nodes, func(n explain.NodeExplanation) string {
 		return explain.DescribeCauses(explain.Grouped([]explain.NodeExplanation{n}), v.maxNames)

@@ -1,0 +1,138 @@
+package status_test
+
+import (
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/explain"
+	"github.com/daemonplan/daemonplan/daemonset/plantest"
+	"github.com/daemonplan/daemonplan/daemonset/status"
+	"github.com/daemonplan/daemonplan/daemonset/summary"
+	"github.com/daemonplan/daemonplan/placement/fit"
+	"github.com/daemonplan/daemonplan/rollout/policy"
+)
+
+// fault is a cluster in which all nodes have one fault.
+type fault struct {
+	name     string // begins with the cause, code or reason that explain must show
+	steps    []step
+	template plantest.DaemonSetOption
+	fit      *fit.Options
+	policy   string                                   // of an update from the template of the pods to a new image
+	then     func(*daemonset.Objects, daemonset.Plan) // follows the first plan
+}
+
+func (f fault) texts(t *testing.T, count int) map[string]string {
+	t.Helper()
+	ds := plantest.DaemonSet("demo/agent", plantest.MaxUnavailable("100%"))
+	if f.template != nil {
+		f.template(ds)
+	}
+	s := clusterOf(ds, nodes(count, append([]step{individual}, f.steps...)...))
+	o := daemonset.Options{Scheduling: f.fit, Policy: policy.FromAnnotation(policy.Annotation)}
+	if f.policy != "" {
+		next := plantest.DaemonSet("demo/agent", plantest.MaxUnavailable("100%"), plantest.Image("agent:v2"), plantest.Policy(f.policy))
+		update := plantest.Snapshot(next, ds, next).Objects
+		s.Objects.DaemonSet, s.Objects.Revisions = update.DaemonSet, update.Revisions
+	}
+	if f.then != nil {
+		plan, err := daemonset.Compute(s, o)
+		require.NoError(t, err)
+		f.then(&s.Objects, plan)
+	}
+	return textsOf(t, s, o)
+}
+
+// textsOf returns what dsplan and the plugin print by default.
+func textsOf(t *testing.T, s daemonset.Snapshot, o daemonset.Options) map[string]string {
+	t.Helper()
+	plan, err := daemonset.Compute(s, o)
+	require.NoError(t, err)
+	r, all := status.FromPlan(s, plan, status.Options{Plan: o}), explain.NodesWith(s, plan, status.Options{Plan: o})
+	account := ""
+	if r.Rollout != nil {
+		account = r.Rollout.String() + "\n"
+	}
+	return map[string]string{
+		"status":  status.DescribeCauses(r, 10) + account,
+		"summary": summary.Progress(r, summary.Options{}),
+		"explain": account + explain.DescribeRemarkGroups(explain.Remarks(plan), 5) + explain.DescribeCauses(explain.Grouped(all), 5),
+	}
+}
+
+func TestTextDoesNotGrowWithNodes(t *testing.T) {
+	const longerNumbers = 100 // bytes, also for "and 95 more"
+	for _, f := range faults() {
+		t.Run(f.name, func(t *testing.T) {
+			few, many := f.texts(t, 5), f.texts(t, 100)
+			require.Regexp(t, `\b`+strings.Fields(f.name)[0]+`\b`, few["status"]+few["explain"])
+			require.Regexp(t, `\b`+strings.Fields(f.name)[0]+`\b`, many["status"]+many["explain"])
+			require.Regexp(t, `\b100 (nodes|pods)`, many["status"]+many["explain"])
+			for format, text := range many {
+				lines := strings.Count(few[format], "\n")
+				if format == "summary" { // longer numbers can wrap a paragraph
+					lines++
+				}
+				assert.LessOrEqual(t, strings.Count(text, "\n"), lines, "lines of %s:\n%.900s", format, text)
+				assert.LessOrEqual(t, len(text), len(few[format])+longerNumbers, "bytes of %s", format)
+			}
+			assert.LessOrEqual(t, strings.Count(many["explain"], "  cause: "), 1)
+		})
+	}
+}
+
+func TestEachKindOfFaultHasACase(t *testing.T) {
+	covered := map[string]bool{}
+	for _, f := range faults() {
+		covered[strings.Fields(f.name)[0]] = true
+	}
+	for file, pattern := range map[string]string{"report.go": `\bCause += "(\w+)"`, "../explain/codes.txt": `(?m)^(\w+):`} {
+		text, err := os.ReadFile(file)
+		require.NoError(t, err)
+		kinds := regexp.MustCompile(pattern).FindAllStringSubmatch(string(text), -1)
+		require.NotEmpty(t, kinds, file)
+		for _, kind := range kinds {
+			assert.True(t, covered[kind[1]], "add a case for %s to faults in growth_faults_test.go", kind[1])
+		}
+	}
+}
+
+func TestDifferentFaultsStayApart(t *testing.T) {
+	full := refusedFor(noPorts)
+	gauge := []step{heldBy("DaemonSet", "gauge", "gauge-{random}", 7410), full}
+	for name, pair := range map[string][2][]step{
+		"port":       {gauge, {heldBy("DaemonSet", "gauge", "gauge-{random}", 7411), full}},
+		"holder":     {gauge, {heldBy("DaemonSet", "meter", "meter-{random}", 7410), full}},
+		"static pod": {{heldBy("Node", "{node}", "gauge-{node}", 7410), full}, {heldBy("Node", "{node}", "meter-{node}", 7410), full}},
+		"exit code":  {{crashes(1, "")}, {crashes(2, "")}},
+		"Secret":     {{waitsWith("CreateContainerConfigError", `secret "tls-1" not found`)}, {waitsWith("CreateContainerConfigError", `secret "tls-2" not found`)}},
+		"pool":       {{crashes(1, ""), label("pool", "1")}, {crashes(1, ""), label("pool", "2")}},
+	} {
+		r, err := status.FromSnapshot(cluster(t, nodes(6, pair[0]...), nodes(6, pair[1]...), nodes(30)), status.Options{})
+		require.NoError(t, err)
+		groups := status.Grouped(r.Problems)
+		assert.Equal(t, [2]int{2, 6}, [2]int{len(groups), len(groups[0])}, name)
+	}
+	s := clusterOf(plantest.DaemonSet("demo/agent"), nodes(2, tainted("tier=1:NoSchedule")), nodes(2, tainted("tier=2:NoSchedule")))
+	assert.Len(t, explain.Grouped(explain.Nodes(s, plantest.Compute(t, s))), 2)
+}
+
+// TestGroupsNameTheirExample checks that no text gives the details of one node as those of all.
+func TestGroupsNameTheirExample(t *testing.T) {
+	got := fault{steps: []step{heldBy("DaemonSet", "gauge", "gauge-{random}", 7410), refusedFor(noPorts)}}.texts(t, 5)
+	assert.Regexp(t, `affected: 5 nodes .*; the evidence is from n0004\n.*7410/TCP .* of the DaemonSet gauge`, got["status"])
+	assert.Contains(t, got["summary"], "on n0004 for 64m:")
+	assert.Regexp(t, `on 5 nodes .* for up to 64m\n.* on node n0000`, got["explain"])
+
+	got = fault{steps: []step{varied(tainted, "host={node}:NoSchedule")}}.texts(t, 5)
+	assert.Contains(t, got["explain"], "because on n0000, for example, taint host=n0000:NoSchedule")
+
+	got = fault{steps: []step{pending, withoutNode}}.texts(t, 5)
+	assert.Contains(t, got["status"], "affected: 5 pods")
+}
