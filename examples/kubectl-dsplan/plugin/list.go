@@ -12,9 +12,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/dump"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
-	"github.com/daemonplan/daemonplan/examples/dsplan/live"
 	"github.com/daemonplan/daemonplan/rollout/policy"
-	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes/scheme"
@@ -23,8 +21,6 @@ import (
 const (
 	pageSize = 500
 	maxReads = 3 // if page tokens expire
-
-	maxPortNodes = 10 // for each DaemonSet; each costs a request, and status lists as many problems
 )
 
 // podScope says which pods a command needs.
@@ -94,34 +90,6 @@ func (l *listing) readAll(ctx context.Context) error {
 		return err
 	}
 	return l.readPortHolders(ctx)
-}
-
-// readPortHolders adds the pods of the first nodes on which a host port is taken, so that the diagnosis can name its holder.
-func (l *listing) readPortHolders(ctx context.Context) error {
-	var nodes []string
-	isRefused := func(pod *corev1.Pod) bool { return pod.Spec.NodeName == "" || pod.Status.Phase == corev1.PodFailed }
-	for _, ds := range l.cluster.DaemonSets() {
-		if ds.Err != nil || !slices.ContainsFunc(ds.Objects.Pods, isRefused) {
-			continue
-		}
-		report, _ := live.Report(daemonset.Snapshot{Objects: ds.Objects, Now: time.Now()}, 0) // the command reports errors
-		found := 0
-		for _, p := range report.Problems {
-			if p.LacksPort() && found < maxPortNodes {
-				nodes, found = append(nodes, p.Node), found+1
-			}
-		}
-	}
-	for _, node := range slices.Compact(slices.Sorted(slices.Values(nodes))) {
-		err := l.list(ctx, "pods", metav1.ListOptions{FieldSelector: "spec.nodeName=" + node}, metav1.NamespaceAll)
-		if apierrors.IsForbidden(err) {
-			l.app.noteOnce("no permission to list the pods of all namespaces, so the holder of a host port can be missing")
-			return nil
-		} else if err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // readDaemonSets also limits the further lists to the namespaces that have DaemonSets.

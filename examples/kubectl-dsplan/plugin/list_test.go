@@ -1,6 +1,7 @@
 package plugin_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -15,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 
+	"github.com/daemonplan/daemonplan/daemonset/plantest"
 	"github.com/daemonplan/daemonplan/examples/kubectl-dsplan/plugin"
 )
 
@@ -147,6 +149,44 @@ func TestPortHolderNeedsOnlyItsNode(t *testing.T) {
 		out, _ := askServer(t, portServer(t, tt.message, tt.status, &selectors), strings.Fields(tt.command)...)
 		assert.Contains(t, out, tt.want, tt.command)
 		assert.Equal(t, tt.lists, selectors, tt.command)
+	}
+}
+
+// crowdedServer has nodes on each of which another DaemonSet holds the host port. It records the selectors for the pods of that one.
+func crowdedServer(t *testing.T, count int, selectors *[]string) http.HandlerFunc {
+	t.Helper()
+	ds, gauge := plantest.DaemonSet("default/agent", plantest.HostPort(7410)), plantest.DaemonSet("metrics/gauge", plantest.HostPort(7410))
+	ds.Status.ObservedGeneration = ds.Generation
+	lists := map[string][]any{"daemonsets": {ds}, "controllerrevisions": {plantest.Snapshot(ds, ds).Objects.Revisions[0]}}
+	for i := range count {
+		name := fmt.Sprint("n", i)
+		pod, holder := plantest.Pod(ds, name, plantest.Failed()), plantest.Pod(gauge, name, plantest.Named(fmt.Sprint("gauge-x", i)))
+		pod.Status.Reason = "NodePorts"
+		for key, item := range map[string]any{"nodes": plantest.Node(name), "pods": pod, "app=gauge": holder, "spec.nodeName=" + name: holder} {
+			lists[key] = append(lists[key], item)
+		}
+	}
+	return func(w http.ResponseWriter, r *http.Request) {
+		key := path.Base(r.URL.Path)
+		if key == "pods" && !strings.Contains(r.URL.Path, "/default/") {
+			key = r.FormValue("fieldSelector") + r.FormValue("labelSelector")
+			*selectors = append(*selectors, key)
+		}
+		list := map[string]any{"apiVersion": "v1", "kind": "List", "metadata": struct{}{}, "items": append([]any{}, lists[key]...)}
+		assert.NoError(t, json.NewEncoder(w).Encode(list))
+	}
+}
+
+func TestOneHolderIsShownOnce(t *testing.T) {
+	for _, command := range []string{"status agent", "status agent -o text", "explain agent"} {
+		var few, many []string
+		short, _ := askServer(t, crowdedServer(t, 5, &few), strings.Fields(command)...)
+		long, _ := askServer(t, crowdedServer(t, 100, &many), strings.Fields(command)...)
+		assert.Equal(t, 1, strings.Count(long, "7410/TCP"), long)
+		assert.Equal(t, strings.Count(short, "\n"), strings.Count(long, "\n"), long)
+		assert.Len(t, few, 5)
+		require.Len(t, many, 11)
+		assert.Equal(t, "app=gauge", many[10])
 	}
 }
 
