@@ -36,10 +36,10 @@ func (s *observed) isEvaluatedLater() bool {
 	return !s.attempt.Record.Disturbed.IsZero() && s.works() && s.updated != nil && hasRun(s.updated.Object)
 }
 
-// ranDuringDisturbance reports whether the updated pod existed while old pods witnessed an outage, or within a deadline after that.
-func (s *observed) ranDuringDisturbance() bool {
+// ranDuringDisturbance reports whether a pod existed while old pods witnessed an outage, or within a deadline after that.
+func (s *observed) ranDuringDisturbance(p *Pod) bool {
 	r := &s.attempt.Record
-	return !r.Disturbed.IsZero() || !r.Recovered.IsZero() && UpdatedAt(s.updated.Object).Before(r.Recovered.Add(s.deadline()))
+	return !r.Disturbed.IsZero() || !r.Recovered.IsZero() && UpdatedAt(p.Object).Before(r.Recovered.Add(s.deadline()))
 }
 
 // isUnwell reports whether a pod is not ready after its start, or has restarted and was not ready within the last deadline.

@@ -45,7 +45,7 @@ func (s *observed) pointsAtNode() bool {
 
 // wasWorkingNode reports whether the node is older than the attempt, and was ready when its updated pod failed.
 func (s *observed) wasWorkingNode() bool {
-	return (s.works() || s.crashedBeforeNode()) && !s.joinedInAttempt()
+	return (s.works() || s.crashedBeforeNode(s.updated)) && !s.joinedInAttempt()
 }
 
 // canTolerate reports whether Record.Tolerated can take all tolerable nodes. It takes a canary only as its first entry,

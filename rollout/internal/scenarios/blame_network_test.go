@@ -105,3 +105,20 @@ func TestBackendOfNetworkPluginRejectsNothing(t *testing.T) {
 		})
 	}
 }
+
+func TestNodeThatTheOldPluginTookDownIsSick(t *testing.T) {
+	for earlier, wantRollback := range map[time.Duration]bool{5 * time.Second: false, -5 * time.Second: true} {
+		l, oldCrash := newTimeline(t, 3, 1, production), secondCrash
+		oldCrash.earlier = earlier
+		l.crashWithNode("n02", oldCrash)
+		l.release("v2")
+		l.sync()
+		l.sync()
+		l.run(time.Minute)
+		require.Contains(t, l.nodesWith("v2"), "n02")
+		l.setNode("n02", corev1.ConditionTrue)
+		l.run(time.Minute)
+		l.crashWithNode("n02", secondCrash)
+		require.Equal(t, wantRollback, l.rollback, earlier)
+	}
+}
