@@ -17,8 +17,8 @@ const (
 
 var (
 	markPattern = regexp.MustCompile(`(` + proseStart + `|` + evidenceStart + `)(.*?)` + markEnd)
-	// valuePattern matches a quoted value, a word with a digit or a slash, and a reason of several words.
-	valuePattern = regexp.MustCompile(`"[^"]*"|[\w./-]*[\d/][\w/-]*|[A-Z]+[a-z]+[A-Z]\w*`)
+	// valuePattern matches a quoted value, a word with a digit or a slash, a name such as NotIn or TCP, and a resource.
+	valuePattern = regexp.MustCompile(`"[^"]*"|[\w./-]*[\d/][\w/-]*|[A-Z][a-z]*[A-Z]\w*|\b(cpu|memory|ephemeral-storage)\b`)
 )
 
 // prose marks a sentence that matches any other one.
@@ -74,22 +74,10 @@ func gapsBetween(parts []string, line string) (gaps []string, ok bool) {
 	return append(gaps, line), ok
 }
 
-// sameEvidence lets a new wording add values or leave some out, but not replace one.
+// sameEvidence reports whether two sentences have the same values in the same order.
 func sameEvidence(sentence, other string) bool {
 	if strings.Contains(other, ")  (") { // the file has one more finding
 		return false
 	}
-	a, b := valuePattern.FindAllString(sentence, -1), valuePattern.FindAllString(other, -1)
-	slices.Sort(a)
-	slices.Sort(b)
-	return containsInOrder(a, b) || containsInOrder(b, a)
-}
-
-func containsInOrder(all, some []string) bool {
-	for _, value := range all {
-		if len(some) > 0 && some[0] == value {
-			some = some[1:]
-		}
-	}
-	return len(some) == 0
+	return slices.Equal(valuePattern.FindAllString(sentence, -1), valuePattern.FindAllString(other, -1))
 }
