@@ -17,6 +17,8 @@ import (
 // ruleFiles matches the files with the rules of policies, and with the facts about pods and nodes that those use.
 var ruleFiles = regexp.MustCompile(`/(rollout/|daemonset/policy|daemonset/internal/advice/|internal/pulls/|internal/kube/(kube|node_problem|waiting))`)
 
+var conditionType = regexp.MustCompile(`^(Pod|Node)ConditionType\.`)
+
 // TestRulesReadNoDroppedField finds a rule that would do nothing in our programs, even if no rig sets its field.
 func TestRulesReadNoDroppedField(t *testing.T) {
 	kept, used := keptFields(t), []string{}
@@ -27,25 +29,31 @@ func TestRulesReadNoDroppedField(t *testing.T) {
 				continue
 			}
 			for _, field := range s.coreFields(file) {
-				if isKept, isKnown := kept[field]; isKnown && !isKept {
+				isKept, isKnown := kept[field]
+				if !isKept && (isKnown || conditionType.MatchString(field)) {
 					t.Errorf("%s reads %s, which package trim drops", name, field)
 				}
 				used = append(used, field)
 			}
 		}
 	}
-	require.Subset(t, used, []string{"ContainerStatus.LastTerminationState", "Node.CreationTimestamp"}, "the search must find fields")
+	require.Subset(t, used, []string{"ContainerStatus.LastTerminationState", "Node.CreationTimestamp", "PodConditionType.PodReady"}, "the search must find fields")
 	require.Subset(t, kept, map[string]bool{"ContainerStateTerminated.Message": false, "Node.Annotations": false}, "it must know dropped ones")
 }
 
 // coreFields returns the fields of k8s.io/api/core/v1 that a file uses, such as "PodStatus.Phase". A getter counts as its field.
+// The type of a condition counts as a field too, such as "PodConditionType.PodReady".
 func (s source) coreFields(file *ast.File) (fields []string) {
 	for node := range ast.Preorder(file) {
 		selector, ok := node.(*ast.SelectorExpr)
 		if !ok {
 			continue
 		}
-		owner := strings.TrimPrefix(types.TypeString(s.info.TypeOf(selector.X), nil), "*")
+		ownerType := s.info.TypeOf(selector.X)
+		if constant, ok := s.info.Uses[selector.Sel].(*types.Const); ok {
+			ownerType = constant.Type()
+		}
+		owner := strings.TrimPrefix(types.TypeString(ownerType, nil), "*")
 		if name, isCore := strings.CutPrefix(owner, "k8s.io/api/core/v1."); isCore {
 			fields = append(fields, name+"."+strings.TrimPrefix(selector.Sel.Name, "Get"))
 		}
@@ -61,7 +69,7 @@ func keptFields(t *testing.T) map[string]bool {
 	fill(reflect.ValueOf(node).Elem(), 1)
 	pod.Annotations["daemonplan.dev/any"] = "x"
 	pod.Status.Conditions[0].Type, node.Status.Conditions[0].Type = corev1.PodReady, corev1.NodeReady
-	kept := map[string]bool{}
+	kept := map[string]bool{"PodConditionType.PodReady": true, "NodeConditionType.NodeReady": true}
 	for _, object := range []any{pod, node} {
 		trimmed, err := trim.Object(object)
 		require.NoError(t, err)
