@@ -77,7 +77,7 @@ func statuses(all []corev1.ContainerStatus) []corev1.ContainerStatus {
 	return kept
 }
 
-// trimState drops the message of a container that has ended, which can contain the end of its log.
+// trimState keeps the exit code, reason and times of a container that has ended. Its message can be a large part of a log.
 func trimState(state corev1.ContainerState) corev1.ContainerState {
 	if ended := state.Terminated; ended != nil {
 		state.Terminated = &corev1.ContainerStateTerminated{
