@@ -50,8 +50,12 @@ type Config struct {
 	// StatusDelay is how long a status write can wait if it changes only counts. One write then replaces several, each of which
 	// would wake every watcher of DaemonSets. A second is a good value; zero or less means that no write waits.
 	//
-	// These writes never wait: one with a new observedGeneration, with the first node or with a changed condition, and one that
-	// completes a rollout. The status is also written at once in the first sync of a DaemonSet, and if another write of the sync has failed.
+	// A late status can be too pessimistic, but never shows a rollout as more complete than it is. The Driver writes at once if more
+	// nodes, or a larger share of them, lack a pod that is scheduled, updated, ready or available.
+	//
+	// These writes do not wait either: one with a new observedGeneration, with the first node or with a changed condition, and one that
+	// completes a rollout. If a complete DaemonSet lacks a pod again, its status stays incomplete for the delay. The Driver also
+	// writes at once after a failed write, and if the cached counts are not those that it wrote last, as after a restart.
 	//
 	// Result.Writes omits a write that waits. The caller must sync again after Result.RequeueAfter, as a Runner does, and that sync
 	// writes the latest counts.

@@ -46,7 +46,7 @@ type state struct {
 	retryAt         time.Time // when the API server accepts writes again
 	retryGeneration int64     // generation of the DaemonSet that the delay is for
 
-	staleSince time.Time // since when plans have had other counts than the stored status; guarded by lock, not by Driver.mu
+	status statusHistory // guarded by lock, not by Driver.mu
 
 	invalidAt         time.Time // of the last InvalidSpec event
 	invalidGeneration int64     // that this event is about
@@ -82,8 +82,6 @@ func (d *Driver) begin(key types.NamespacedName) (*state, error) {
 			names:    map[string]string{},
 			setbacks: map[Write]setback{},
 			noRecord: d.cfg.Options.NoRecord,
-
-			staleSince: time.Unix(0, 0), // the counts can have waited in an earlier leader
 		}
 		d.daemonSets[key] = s
 	}

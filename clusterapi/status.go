@@ -14,8 +14,8 @@ import (
 
 // applyStatus writes the status of the plan, unless it is stored already or can wait. It reports whether the conditions are stored.
 func (a *applier) applyStatus(ctx context.Context, conditions []appsv1.DaemonSetCondition) bool {
-	staleSince := cmp.Or(a.state.staleSince, a.now)
-	a.state.staleSince = time.Time{}
+	staleSince := cmp.Or(a.state.status.staleSince, a.now)
+	a.state.status.staleSince = time.Time{}
 	if a.plan.Status == nil && len(conditions) == 0 {
 		return true
 	}
@@ -29,32 +29,11 @@ func (a *applier) applyStatus(ctx context.Context, conditions []appsv1.DaemonSet
 		return true
 	}
 	if wait := a.statusWait(&ds.Status, staleSince); wait > 0 {
-		a.state.staleSince = staleSince
+		a.state.status.staleSince = staleSince
 		a.result.requeueWithin(wait)
 		return true
 	}
-	outcome := a.record(w, a.writeStatus(ctx, ds, conditions))
-	if outcome == Failed {
-		a.state.staleSince = staleSince // the retry must not wait again
-	}
-	return outcome == Done
-}
-
-// statusWait returns how much longer the write of a status can wait; see Config.StatusDelay.
-func (a *applier) statusWait(status *appsv1.DaemonSetStatus, staleSince time.Time) time.Duration {
-	stored, waited := &a.daemonSet.Status, a.cfg.Now().Sub(staleSince)
-	starts := status.ObservedGeneration != stored.ObservedGeneration || stored.DesiredNumberScheduled == 0
-	completes := isComplete(status) && !isComplete(stored)
-	failed := a.result.errors() != nil // the caller then ignores RequeueAfter
-	if starts || completes || failed || waited < 0 || !equality.Semantic.DeepEqual(status.Conditions, stored.Conditions) {
-		return 0
-	}
-	return a.cfg.StatusDelay - waited
-}
-
-// isComplete reports whether the counts are those for which "kubectl rollout status" waits.
-func isComplete(s *appsv1.DaemonSetStatus) bool {
-	return s.UpdatedNumberScheduled >= s.DesiredNumberScheduled && s.NumberAvailable >= s.DesiredNumberScheduled
+	return a.record(w, a.writeStatus(ctx, ds, conditions)) == Done
 }
 
 // writeStatus tries once more after an error, with the DaemonSet from the API server, as in Kubernetes v1.37.2.
@@ -95,6 +74,10 @@ func (a *applier) withStatus(ds *appsv1.DaemonSet, conditions []appsv1.DaemonSet
 }
 
 func (a *applier) updateStatus(ctx context.Context, ds *appsv1.DaemonSet) error {
+	a.state.status.written = nil // a write can take effect although it fails
 	stored, err := callForObject(ctx, a.plan.DaemonSetRef, a.cfg.API.UpdateStatus, ds)
+	if err == nil {
+		a.state.status.recordWrite(&a.daemonSet.Status, &ds.Status, a.now)
+	}
 	return a.updated(daemonset.DaemonSetKind, stored, err)
 }

@@ -57,48 +57,50 @@ func (w *testCluster) requireStatusWritten(desired int) {
 func TestCountsDoNotWaitByDefault(t *testing.T) {
 	for _, delay := range []time.Duration{0, -time.Second} {
 		w := newCompleteCluster(t, func(cfg *clusterapi.Config) { cfg.StatusDelay = delay })
+		w.deleteNode(2)
+		w.requireStatusWritten(2)
 		w.addNode(3)
-		w.requireStatusWritten(4)
+		w.requireStatusWritten(3)
 	}
 }
 
 func TestCountsWaitFromTheirFirstChange(t *testing.T) {
 	w := newCompleteCluster(t, withStatusDelay)
-	w.addNode(3)
+	w.deleteNode(2)
 	w.requireStatusWaits(time.Second)
-	require.Len(t, w.pods(), 4, "pods never wait")
 
 	w.cluster.Run(700 * time.Millisecond)
-	w.addNode(4)
+	w.deleteNode(1)
 	w.requireStatusWaits(300 * time.Millisecond)
 	w.cluster.Run(300 * time.Millisecond)
-	w.requireStatusWritten(5)
+	w.requireStatusWritten(1)
 
-	w.addNode(5)
+	w.deleteNode(0)
 	w.requireStatusWaits(time.Second)
 }
 
 func TestCountsThatReturnAreNotWritten(t *testing.T) {
 	w := newCompleteCluster(t, withStatusDelay)
 	w.addNode(3)
-	w.requireStatusWaits(time.Second)
-	w.deleteNode(3)
+	w.requireStatusWritten(4)
+	w.requireStatusWaits(time.Second) // the new pod exists
+	w.removePodOn(nodeName(3))
 	result, err := w.sync()
 	require.NoError(t, err)
 	require.Empty(t, outcomes(result, clusterapi.UpdateStatus))
 	require.Zero(t, result.RequeueAfter)
+	require.Len(t, w.pods(), 4, "pods never wait")
 
-	w.cluster.Run(time.Minute)
-	w.addNode(4)
+	w.cluster.Run(100 * time.Millisecond)
 	w.requireStatusWaits(time.Second)
 }
 
 func TestNewGenerationDoesNotWait(t *testing.T) {
 	w := newCompleteCluster(t, withStatusDelay)
-	w.addNode(3)
+	w.deleteNode(2)
 	w.requireStatusWaits(time.Second)
-	w.update("v2")
-	w.requireStatusWritten(4)
+	w.edit(func(ds *appsv1.DaemonSet) { ds.Spec.RevisionHistoryLimit = new(int32) })
+	w.requireStatusWritten(2)
 	require.EqualValues(t, 2, w.daemonSet().Status.ObservedGeneration)
 }
 
@@ -112,10 +114,10 @@ func TestFirstNodeDoesNotWait(t *testing.T) {
 
 func TestNextLeaderDoesNotWaitAgain(t *testing.T) {
 	w := newCompleteCluster(t, withStatusDelay)
-	w.addNode(3)
+	w.deleteNode(2)
 	w.requireStatusWaits(time.Second)
 	w.restart(withStatusDelay)
-	w.requireStatusWritten(4)
+	w.requireStatusWritten(2)
 }
 
 // TestChangedConditionDoesNotWait pauses an update with an annotation, so that the generation stays the same.
@@ -136,7 +138,7 @@ func TestCompletionDoesNotWait(t *testing.T) {
 	w.run(5 * time.Minute)
 	w.requireVersion("v2", 3)
 	require.EqualValues(t, 3, w.daemonSet().Status.UpdatedNumberScheduled)
-	require.Equal(t, 2, w.count(clusterapi.UpdateStatus, clusterapi.Done), "one for the generation, and one for the end")
+	require.Equal(t, 3, w.count(clusterapi.UpdateStatus, clusterapi.Done), "one for the generation, one for the first missing pod, and one for the end")
 
 	w.deleteNode(2)
 	w.requireStatusWaits(time.Hour) // the rollout was complete before
@@ -145,8 +147,11 @@ func TestCompletionDoesNotWait(t *testing.T) {
 // TestCountsDoNotWaitAfterError matters for controller-runtime, which ignores the delay of a result with an error.
 func TestCountsDoNotWaitAfterError(t *testing.T) {
 	w := newCompleteCluster(t, withStatusDelay)
-	w.client.Inject(fake.Fault{Call: fake.CreatePod, Err: errWebhook})
+	w.client.Inject(fake.Fault{Call: fake.CreatePod, Err: errWebhook, Times: 2})
 	w.addNode(3)
+	w.addNode(4)
+	w.requireStatusWritten(5)
+	w.deleteNode(4)
 	w.requireStatusWritten(4)
 }
 
@@ -162,7 +167,7 @@ func TestFailedStatusWriteDoesNotWaitAgain(t *testing.T) {
 }
 
 func TestCountsDoNotWaitForClockThatWasSetBack(t *testing.T) {
-	w := newCompleteCluster(t)
+	w := newTestCluster(t, 3)
 	var offset time.Duration
 	w.restart(withStatusDelay, func(cfg *clusterapi.Config) {
 		cfg.Now = func() time.Time { return w.cluster.Now().Add(offset) }
