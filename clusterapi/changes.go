@@ -9,7 +9,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/daemonplan/daemonplan/daemonset"
-	"github.com/daemonplan/daemonplan/daemonset/events"
 	"github.com/daemonplan/daemonplan/expectations"
 	"github.com/daemonplan/daemonplan/internal/kube"
 )
@@ -127,6 +126,7 @@ func (d *Driver) revisionChanged(prev, cur *appsv1.ControllerRevision) {
 }
 
 // nodeChanged updates the planners. It returns the DaemonSets that wait for free resources on this node.
+// Every change counts, because a caller can read any field of a node in Observation.Snapshot.
 func (d *Driver) nodeChanged(prev, cur *corev1.Node) []types.NamespacedName {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -135,9 +135,6 @@ func (d *Driver) nodeChanged(prev, cur *corev1.Node) []types.NamespacedName {
 		for _, s := range d.daemonSets {
 			s.reload()
 		}
-	}
-	if cur != nil && !d.cfg.readsWholeNodes() && !events.AffectsPlacement(prev, cur) {
-		return suspended
 	}
 	name := keyOf(prev, cur).Name
 	change := func(s *state) {

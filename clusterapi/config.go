@@ -77,11 +77,6 @@ func (c Config) readsOtherPods() bool {
 	return c.Options.Scheduling != nil || c.Options.Surge != daemonset.SurgeAnyway
 }
 
-// readsWholeNodes reports whether plans can depend on any field of a node.
-func (c Config) readsWholeNodes() bool {
-	return c.Options.CustomizePod != nil || c.Options.Policy != nil || c.Options.Steer || c.readsOtherPods()
-}
-
 func (c Config) withDefaults() (Config, error) {
 	if c.API == nil {
 		return c, errors.New("clusterapi: Config.API is nil")

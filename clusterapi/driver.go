@@ -201,7 +201,8 @@ func (d *Driver) needed(o daemonset.Objects) daemonset.Objects {
 }
 
 // Snapshot returns the input of the plan. Callers can pass it to [daemonset.Compute], for example to get
-// node reports, or to compute a plan with other options.
+// node reports, or to compute a plan with other options. The objects are as complete as the cache has them. Pods that
+// another owner controls are part of the input only with Options.Scheduling or Options.Surge.
 func (o *Observation) Snapshot() daemonset.Snapshot {
 	defer o.driver.hold(o.state)()
 	o.daemonSet = o.state.planner.DaemonSet()

@@ -201,3 +201,15 @@ func TestObservationOfAnotherDriver(t *testing.T) {
 	_, err = w.driver.Apply(t.Context(), observation, plan)
 	require.ErrorContains(t, err, "another Driver")
 }
+
+// TestSnapshotShowsEveryChangeOfNode changes a field that no plan reads.
+func TestSnapshotShowsEveryChangeOfNode(t *testing.T) {
+	w := newCompleteCluster(t, func(cfg *clusterapi.Config) { cfg.Incremental = true })
+	hold := map[string]string{"example.com/hold": "true"}
+	_, err := fake.Edit(w.cluster, types.NamespacedName{Name: nodeName(0)}, func(node *corev1.Node) { node.Annotations = hold })
+	require.NoError(t, err)
+	w.deliver()
+	observation, err := w.driver.Observe(t.Context(), agent)
+	require.NoError(t, err)
+	require.Equal(t, hold, observation.Snapshot().Objects.Nodes[0].Annotations)
+}
