@@ -32,7 +32,7 @@ type Caches struct {
 }
 
 // NewCaches takes the informers from a factory, which the caller starts and stops. To save memory, the factory can
-// use the transform function trim.Object, or with AllPods trim.ForScheduling.
+// use the transform function trim.Object, or with AllPods trim.ForScheduling. The caller's functions then see only trimmed objects.
 func NewCaches(factory informers.SharedInformerFactory) (*Caches, error) {
 	c := &Caches{
 		daemonSets: factory.Apps().V1().DaemonSets().Informer(),

@@ -34,14 +34,24 @@ type Config struct {
 	Client kubernetes.Interface
 
 	// Factory supplies the informers, for programs that share them. The Controller starts it, and the caller stops
-	// it. If it is nil, the Controller creates one that keeps only the fields that trim.Object keeps, or with Options.Scheduling or
-	// Options.Surge those of trim.ForScheduling. An Options.Policy that reads other fields needs a Factory of its own.
+	// it. If it is nil, the Controller creates one, and trims its objects as Trim describes.
 	//
 	// By default, API servers before v1.32, and v1.33, cannot stream lists. The factory of the Controller then reads pods in pages of
 	// 500, so that it never holds all complete pods at once. These API servers read such pages from etcd. Other factories
 	// list as client-go does.
 	Factory informers.SharedInformerFactory
 	Resync  time.Duration // of the informers; zero means DefaultResync, negative means never
+
+	// Trim saves memory by trimming also the objects that the caller's code can read. They keep the fields of trim.Object, or with
+	// Options.Scheduling or Options.Surge those of trim.ForScheduling. That is enough for all policies of package rollout/policy.
+	// Options.CustomizePod always gets complete nodes. With a Factory, Trim has no effect.
+	//
+	// If Trim is false, these objects stay complete, and the Controller trims only the others:
+	//
+	//   - With Driver.Select or Runner.OnSync: DaemonSets and ControllerRevisions.
+	//   - With any Options.Policy: also nodes, and the pods that a DaemonSet controls or can adopt.
+	//   - With WrapSyncer, or after a call of [Controller.Driver]: all objects that a snapshot can contain.
+	Trim bool
 
 	// Driver configures the syncs. Its fields API, Incremental and Options.Owner must not be set. AllPodEvents is always true.
 	Driver clusterapi.Config
@@ -67,6 +77,7 @@ type Config struct {
 type Controller struct {
 	cfg      Config
 	api      *API
+	trimmer  *trimmer
 	driver   *clusterapi.Driver
 	runner   *clusterapi.Runner
 	metrics  *Metrics
@@ -82,6 +93,7 @@ func New(cfg Config) (*Controller, error) {
 	if !cfg.Driver.Options.Owner.Empty() {
 		return nil, errors.New("clientgo: Config.Driver.Options.Owner is set, but a Controller reconciles only DaemonSets")
 	}
+	trimmer := &trimmer{cfg: cfg}
 	api := &API{Client: cfg.Client, Recorder: cfg.Recorder}
 	if err := cfg.configureSyncer(api); err != nil {
 		return nil, err
@@ -92,7 +104,7 @@ func New(cfg Config) (*Controller, error) {
 	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
 	cfg.Driver.Logger = cmp.Or(cfg.Driver.Logger, cfg.Logger)
 	if cfg.Factory == nil {
-		cfg.Factory = newFactory(cfg)
+		cfg.Factory = newFactory(cfg, trimmer.transform)
 	}
 	caches, err := NewCaches(cfg.Factory)
 	if err != nil {
@@ -100,7 +112,7 @@ func New(cfg Config) (*Controller, error) {
 	}
 	caches.AllPods = readsAllPods(cfg)
 	api.Caches = caches
-	c := &Controller{cfg: cfg, api: api}
+	c := &Controller{cfg: cfg, api: api, trimmer: trimmer}
 	cfg.Driver.API, cfg.Driver.Incremental, cfg.Driver.AllPodEvents = c.api, true, true
 	if c.driver, err = clusterapi.NewDriver(cfg.Driver); err != nil {
 		return nil, err
@@ -137,8 +149,12 @@ func readsAllPods(cfg Config) bool {
 	return cfg.Driver.Options.Scheduling != nil || cfg.Driver.Options.Surge != daemonset.SurgeAnyway
 }
 
-// Driver returns the Driver of the Controller.
-func (c *Controller) Driver() *clusterapi.Driver { return c.driver }
+// Driver returns the Driver of the Controller. Call it before [Controller.Run] if you read the objects of its snapshots. Without
+// Config.Trim, the Controller stops trimming these objects at this call, but it cannot restore those that it has cached already.
+func (c *Controller) Driver() *clusterapi.Driver {
+	c.trimmer.hasDriver.Store(true)
+	return c.driver
+}
 
 // synced logs and counts a sync.
 func (c *Controller) synced(r clusterapi.SyncRecord) {

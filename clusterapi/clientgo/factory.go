@@ -5,7 +5,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/daemonplan/daemonplan/clusterapi/trim"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -15,19 +14,10 @@ import (
 	"k8s.io/client-go/tools/pager"
 )
 
-// newFactory returns a factory for trimmed objects.
-func newFactory(cfg Config) informers.SharedInformerFactory {
-	transform := trim.Object
-	if readsAllPods(cfg) {
-		transform = trim.ForScheduling
-	}
+// newFactory returns a factory whose informers transform each object.
+func newFactory(cfg Config, transform cache.TransformFunc) informers.SharedInformerFactory {
 	resync := max(0, cmp.Or(cfg.Resync, DefaultResync))
-	factory := informers.NewSharedInformerFactoryWithOptions(cfg.Client, resync, informers.WithTransform(func(obj any) (any, error) {
-		if _, isNode := obj.(*corev1.Node); isNode && cfg.Driver.Options.CustomizePod != nil {
-			return obj, nil // the function can read every field
-		}
-		return transform(obj)
-	}))
+	factory := informers.NewSharedInformerFactoryWithOptions(cfg.Client, resync, informers.WithTransform(transform))
 	factory.InformerFor(&corev1.Pod{}, func(client kubernetes.Interface, resync time.Duration) cache.SharedIndexInformer {
 		return newPodInformer(client, resync, transform)
 	})

@@ -56,7 +56,8 @@ type Options struct {
 // selector hides a pod, the controller creates another one. Pull pods have none of the labels of the template.
 //
 // The cache needs less memory if it transforms pods, nodes, DaemonSets and ControllerRevisions with package trim. All
-// controllers of the manager share this cache, so trim it only if the others need no more than it keeps.
+// controllers of the manager share this cache, so trim it only if the others need no more than it keeps. The same holds for
+// your functions in Options, such as a policy. SetupWithManager itself trims nothing.
 func SetupWithManager(mgr manager.Manager, options Options) (*clusterapi.Driver, error) {
 	options.Name = cmp.Or(options.Name, DefaultName)
 	if options.Driver.API != nil {

@@ -9,5 +9,12 @@ import (
 )
 
 func main() {
-	os.Exit(command.Controller().Main(os.Args[1:]))
+	os.Exit(newProgram().Main(os.Args[1:]))
+}
+
+// newProgram returns the program with trimmed caches, because only the library reads them.
+func newProgram() *command.Program {
+	p := command.Controller()
+	p.Trim = true
+	return p
 }

@@ -5,9 +5,18 @@ import (
 	"os"
 	_ "time/tzdata" // for the time windows of rollout policies, because images often have no time zone database
 
+	"github.com/daemonplan/daemonplan/examples/controller/command"
+
 	"github.com/daemonplan/daemonplan/examples/steer/program"
 )
 
 func main() {
-	os.Exit(program.New().Main(os.Args[1:]))
+	os.Exit(newProgram().Main(os.Args[1:]))
+}
+
+// newProgram returns the program with trimmed caches, because only the library reads them.
+func newProgram() *command.Program {
+	p := program.New()
+	p.Trim = true
+	return p
 }

@@ -35,6 +35,9 @@ type Program struct {
 	Configure func(*clientgo.Config) // completes the configuration after the flags have been parsed
 	// Plan returns the plan that /plans shows.
 	Plan func(daemonset.Snapshot, daemonset.Options) (daemonset.Plan, error)
+	// Trim sets clientgo.Config.Trim, which saves memory. Leave it false if Plan, or a function that Configure sets, reads fields
+	// that package trim removes. Constructors leave it false, because their callers can replace these functions.
+	Trim bool
 
 	deprecatedFlags func(*options, *flag.FlagSet) // nil means none
 }

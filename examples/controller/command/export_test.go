@@ -9,10 +9,16 @@ import (
 	"k8s.io/client-go/kubernetes"
 )
 
-// Serve runs the controller with a client.
+// Serve runs the controller with a client, and with trimmed caches as in package main.
 func Serve(ctx context.Context, args []string, client kubernetes.Interface, log io.Writer) error {
-	var o options
 	p := Controller()
+	p.Trim = true
+	return p.ServeWith(ctx, args, client, log)
+}
+
+// ServeWith runs a program with a client.
+func (p *Program) ServeWith(ctx context.Context, args []string, client kubernetes.Interface, log io.Writer) error {
+	var o options
 	if err := o.flags(p).Parse(args); err != nil {
 		return err
 	}

@@ -91,7 +91,7 @@ func (o *options) flags(p *Program) *flag.FlagSet {
 // config returns the configuration of the controller, without clients.
 func (o *options) config(p *Program, log io.Writer) clientgo.Config {
 	cfg := o.controller
-	cfg.Name = p.Name
+	cfg.Name, cfg.Trim = p.Name, p.Trim
 	level := &slog.HandlerOptions{Level: o.logLevel}
 	cfg.Logger = slog.New(slog.NewTextHandler(log, level))
 	if o.logFormat.value == "json" {

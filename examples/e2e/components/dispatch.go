@@ -50,8 +50,8 @@ func Dispatch(more map[string]func() int) {
 		ControllerManager: runControllerManager,
 		Kwok:              runKwok,
 		Kubectl:           runKubectl,
-		Controller:        func() int { return command.Controller().Main(os.Args[1:]) },
-		Steer:             func() int { return program.New().Main(os.Args[1:]) },
+		Controller:        func() int { return runTrimmed(command.Controller()) },
+		Steer:             func() int { return runTrimmed(program.New()) },
 	}[name]
 	if !ok {
 		run, ok = more[name]
@@ -76,4 +76,10 @@ func Dispatch(more map[string]func() int) {
 func exitWithParent() {
 	_, _ = io.Copy(io.Discard, os.Stdin)
 	os.Exit(1)
+}
+
+// runTrimmed runs a program as its package main does.
+func runTrimmed(p *command.Program) int {
+	p.Trim = true
+	return p.Main(os.Args[1:])
 }

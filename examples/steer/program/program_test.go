@@ -62,7 +62,7 @@ func start(t *testing.T, ds *appsv1.DaemonSet, dryRun bool) (*fake.Clientset, ht
 		}
 		objects = append(objects, pod, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name, UID: types.UID(name)}})
 	}
-	cfg := clientgo.Config{Client: fake.NewClientset(objects...)}
+	cfg := clientgo.Config{Client: fake.NewClientset(objects...), Trim: true}
 	cfg.Driver.DryRun = dryRun
 	cfg.Driver.Options.Policy = policy.FromAnnotation(policy.Annotation)
 	program.New().Configure(&cfg)
