@@ -8,6 +8,8 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/examples/dsplan/live"
+	"github.com/daemonplan/daemonplan/placement"
+	"github.com/daemonplan/daemonplan/placement/fit"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -69,40 +71,44 @@ func nodesWithoutPort(o daemonset.Objects) (nodes []string) {
 	return nodes
 }
 
-// listSimilarHolders lists, in each namespace with known holders, the pods that have the labels that these share.
+// listSimilarHolders lists, in each namespace with known holders, the pods that have the labels of these holders.
 func (l *listing) listSimilarHolders(ctx context.Context, o daemonset.Objects) error {
-	wanted, shared := hostPorts(&o.DaemonSet.Spec.Template.Spec), map[string]labels.Set{}
+	matcher, selectors := fit.NewMatcher(&o.DaemonSet.Spec.Template.Spec, fit.Options{}), map[string][]labels.Set{}
 	for _, pod := range o.OtherPods {
-		if !slices.ContainsFunc(hostPorts(&pod.Spec), func(port int32) bool { return slices.Contains(wanted, port) }) {
-			continue
+		findings := matcher.Evaluate(&corev1.Node{}, fit.NewOccupancy(pod)).Findings
+		if slices.ContainsFunc(findings, func(f placement.Finding) bool { return f.Code == placement.HostPortTaken }) {
+			selectors[pod.Namespace] = selectAlso(selectors[pod.Namespace], pod)
 		}
-		if _, ok := shared[pod.Namespace]; !ok {
-			shared[pod.Namespace] = maps.Clone(pod.Labels)
-		}
-		maps.DeleteFunc(shared[pod.Namespace], func(key, value string) bool { return pod.Labels[key] != value || namesRevision(key) })
 	}
-	for _, namespace := range slices.Sorted(maps.Keys(shared)) {
-		if err := l.list(ctx, "pods", metav1.ListOptions{LabelSelector: shared[namespace].String()}, namespace); err != nil {
-			return err
+	for _, namespace := range slices.Sorted(maps.Keys(selectors)) {
+		for _, selector := range selectors[namespace] {
+			if err := l.list(ctx, "pods", metav1.ListOptions{LabelSelector: selector.String()}, namespace); err != nil {
+				return err
+			}
 		}
 	}
 	return nil
 }
 
-func namesRevision(label string) bool {
-	return slices.Contains([]string{"controller-revision-hash", "pod-template-generation", "pod-template-hash"}, label)
-}
-
-func hostPorts(spec *corev1.PodSpec) (ports []int32) {
-	for _, c := range slices.Concat(spec.InitContainers, spec.Containers) {
-		for _, p := range c.Ports {
-			if spec.HostNetwork {
-				p.HostPort = p.ContainerPort
-			}
-			if p.HostPort > 0 {
-				ports = append(ports, p.HostPort)
-			}
+// selectAlso widens a selector to the labels that it shares with the pod, or adds a selector.
+// It skips a pod without labels, because an empty selector lists the whole namespace.
+func selectAlso(selectors []labels.Set, pod *corev1.Pod) []labels.Set {
+	own := labels.Set(maps.Clone(pod.Labels))
+	maps.DeleteFunc(own, func(key, _ string) bool { return namesRevision(key) })
+	for i := range selectors {
+		shared := maps.Clone(selectors[i])
+		maps.DeleteFunc(shared, func(key, value string) bool { return !own.Has(key) || own[key] != value })
+		if len(shared) > 0 {
+			selectors[i] = shared
+			return selectors
 		}
 	}
-	return ports
+	if len(own) == 0 || len(selectors) == maxPortNodes {
+		return selectors
+	}
+	return append(selectors, own)
+}
+
+func namesRevision(label string) bool {
+	return slices.Contains([]string{"controller-revision-hash", "pod-template-generation", "pod-template-hash"}, label)
 }

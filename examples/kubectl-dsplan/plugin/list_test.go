@@ -153,7 +153,7 @@ func TestPortHolderNeedsOnlyItsNode(t *testing.T) {
 }
 
 // crowdedServer has nodes on each of which another DaemonSet holds the host port. It records the selectors for the pods of that one.
-func crowdedServer(t *testing.T, count int, selectors *[]string) http.HandlerFunc {
+func crowdedServer(t *testing.T, count int, selectors *[]string, holderLabels ...map[string]string) http.HandlerFunc {
 	t.Helper()
 	ds, gauge := plantest.DaemonSet("default/agent", plantest.HostPort(7410)), plantest.DaemonSet("metrics/gauge", plantest.HostPort(7410))
 	ds.Status.ObservedGeneration = ds.Generation
@@ -162,6 +162,9 @@ func crowdedServer(t *testing.T, count int, selectors *[]string) http.HandlerFun
 		name := fmt.Sprint("n", i)
 		pod, holder := plantest.Pod(ds, name, plantest.Failed()), plantest.Pod(gauge, name, plantest.Named(fmt.Sprint("gauge-x", i)))
 		pod.Status.Reason = "NodePorts"
+		if len(holderLabels) > 0 {
+			holder.Labels = holderLabels[i%len(holderLabels)]
+		}
 		for key, item := range map[string]any{"nodes": plantest.Node(name), "pods": pod, "app=gauge": holder, "spec.nodeName=" + name: holder} {
 			lists[key] = append(lists[key], item)
 		}
@@ -187,6 +190,22 @@ func TestOneHolderIsShownOnce(t *testing.T) {
 		assert.Len(t, few, 5)
 		require.Len(t, many, 11)
 		assert.Equal(t, "app=gauge", many[10])
+	}
+}
+
+func TestHoldersNeverSelectTheWholeNamespace(t *testing.T) {
+	for _, tt := range []struct {
+		labels []map[string]string
+		want   []string
+	}{
+		{[]map[string]string{nil, {"pod-template-hash": "a"}}, nil},
+		{[]map[string]string{{"app": "a"}, nil, {"app": "b"}}, []string{"app=a", "app=b"}},
+		{[]map[string]string{{"app": "a", "shard": "1"}, {"app": "a", "shard": "2"}}, []string{"app=a"}},
+	} {
+		var selectors []string
+		text, _ := askServer(t, crowdedServer(t, 30, &selectors, tt.labels...), "explain", "agent")
+		assert.Contains(t, text, "of the DaemonSet gauge")
+		assert.ElementsMatch(t, tt.want, selectors[10:], tt.labels)
 	}
 }
 
