@@ -45,7 +45,7 @@ func OfFinding(f placement.Finding, spec *corev1.PodSpec, node *corev1.Node) Fin
 	return ofFinding(f, spec, node, nil)
 }
 
-func ofFinding(f placement.Finding, spec *corev1.PodSpec, node *corev1.Node, cluster *labelPrefixes) Finding {
+func ofFinding(f placement.Finding, spec *corev1.PodSpec, node *corev1.Node, prefixes *labelPrefixes) Finding {
 	meaning, _ := OfCode(f.Code)
 	explained := Finding{Code: f.Code, Field: f.Field, Problem: clause(meaning.Means), Remedy: meaning.Next}
 	if spec == nil {
@@ -58,7 +58,7 @@ func ofFinding(f placement.Finding, spec *corev1.PodSpec, node *corev1.Node, clu
 	case f.Code == placement.NodeNameMismatch && spec.NodeName != "":
 		explained.Problem = "spec.nodeName of the pod template is " + spec.NodeName
 	case found && f.Code != placement.InvalidNodeAffinity:
-		explained.explainRequirement(requirement, node, cluster)
+		explained.explainRequirement(requirement, node, prefixes)
 		explained.explainTerms(len(termsOf(spec)))
 	case f.Contention != nil:
 		explained.Problem += ": " + f.Contention.Subject

@@ -29,7 +29,7 @@ var (
 )
 
 // explainRequirement explains a requirement of the node selector or node affinity that the node does not meet.
-func (f *Finding) explainRequirement(r corev1.NodeSelectorRequirement, node *corev1.Node, cluster *labelPrefixes) {
+func (f *Finding) explainRequirement(r corev1.NodeSelectorRequirement, node *corev1.Node, prefixes *labelPrefixes) {
 	if strings.Contains(f.Field, ".matchFields[") {
 		f.explainNameRequirement(r, node)
 		return
@@ -65,15 +65,15 @@ func (f *Finding) explainRequirement(r corev1.NodeSelectorRequirement, node *cor
 	}
 	f.Problem = fmt.Sprintf("the %s requires %s %s", source, label, condition)
 	f.Has = labelText(r.Key, node)
-	f.adviseLabel(r, cmp.Or(node, &corev1.Node{}), source, cluster)
+	f.adviseLabel(r, cmp.Or(node, &corev1.Node{}), source, prefixes)
 }
 
 // adviseLabel turns the change of a label in Remedy into advice. Only the owner of a label may change it.
-func (f *Finding) adviseLabel(r corev1.NodeSelectorRequirement, node *corev1.Node, source string, cluster *labelPrefixes) {
+func (f *Finding) adviseLabel(r corev1.NodeSelectorRequirement, node *corev1.Node, source string, prefixes *labelPrefixes) {
 	value, exists := node.Labels[r.Key]
 	otherWay := " If the pod must run here, change the " + source + " in the pod template."
 	switch {
-	case strings.HasPrefix(r.Key, "topology.kubernetes.io/") && cluster.lacks(r.Key):
+	case strings.HasPrefix(r.Key, "topology.kubernetes.io/") && prefixes.isUnused(r.Key):
 		f.Label, f.Remedy = nil, "No node has a label with this prefix. In a cloud, install or repair the cloud controller manager. "+
 			"Elsewhere, label each node with its true location."+otherWay
 	case fixedNodeKey.MatchString(r.Key), r.Key == "type" && slices.Contains(r.Values, "virtual-kubelet"):
@@ -81,7 +81,7 @@ func (f *Finding) adviseLabel(r corev1.NodeSelectorRequirement, node *corev1.Nod
 	case pauseValue.MatchString(value):
 		f.Remedy = "An operator has probably paused the node with this label. Check that operator, because a change by hand overrides its pause."
 	case programKey.MatchString(r.Key):
-		f.Remedy = programAdvice(r.Key, f.Remedy, node, cluster) + otherWay
+		f.Remedy = programAdvice(r.Key, f.Remedy, node, prefixes) + otherWay
 	case exists || roleKey.MatchString(r.Key):
 		f.Remedy = "Find out who owns this label, because an operator or other workloads can depend on it. If it is your own, " + f.Remedy + "."
 	default:
@@ -90,12 +90,12 @@ func (f *Finding) adviseLabel(r corev1.NodeSelectorRequirement, node *corev1.Nod
 }
 
 // programAdvice is for a label that programs usually set. Only labels with the same prefix show that such a program is installed.
-func programAdvice(key, change string, node *corev1.Node, cluster *labelPrefixes) string {
+func programAdvice(key, change string, node *corev1.Node, prefixes *labelPrefixes) string {
 	switch {
-	case cluster.lacks(key):
+	case prefixes.isUnused(key):
 		return "No node has a label with this prefix, so the program that sets such labels is probably missing or does not work. " +
 			"Install or repair it, or " + change + " by hand."
-	case cluster == nil && !hasPrefixOf(key, node):
+	case prefixes == nil && !hasPrefixOf(key, node):
 		return "A program usually sets this label. If it is installed, check it. Otherwise install it, or " + change + " by hand."
 	}
 	return "A program probably owns this label, so check that program instead of changing it."
@@ -104,11 +104,11 @@ func programAdvice(key, change string, node *corev1.Node, cluster *labelPrefixes
 // labelPrefixes knows which prefixes the labels of all nodes have. Nil means that the nodes are unknown.
 type labelPrefixes struct {
 	nodes  []*corev1.Node
-	unused map[string]bool // by label; the results of lacks
+	unused map[string]bool // by label; the results of isUnused
 }
 
-// lacks reports whether it is known that no node has a label with the prefix of this key.
-func (l *labelPrefixes) lacks(key string) bool {
+// isUnused reports whether it is known that no node has a label with the prefix of this key.
+func (l *labelPrefixes) isUnused(key string) bool {
 	if l == nil {
 		return false
 	}
