@@ -45,25 +45,51 @@ func DescribeGroups(groups []Group, names int) string {
 }
 
 // DescribeCauses is like [DescribeGroups], but adds the faults of each group with their evidence and the next step. If nodes
-// have the same fault, it shows the first of them.
+// have the same fault, it shows the first of them. In each group, it shows the four most frequent faults of a label, and
+// counts the nodes with others. If names is negative, it shows all faults.
 func DescribeCauses(groups []Group, names int) string {
 	var lines plain.Lines
 	for i := range groups {
 		lines.WriteString(DescribeGroups(groups[i:i+1], names))
 		faults := slices.DeleteFunc(slices.Clone(groups[i].Problems), func(p status.Problem) bool { return p.Next == "" && p.Evidence == "" })
-		for _, equal := range status.Grouped(faults) {
-			nodes := inspect.Texts(equal, func(p status.Problem) string { return p.Node })
+		shown := status.Grouped(faults)
+		var others [][]status.Problem
+		if names >= 0 {
+			shown, others = inspect.Largest(shown, (*status.Problem).Label)
+		}
+		for _, equal := range shown {
 			cause := "cause: " + equal[0].Label()
 			if len(groups[i].Nodes) > 1 {
-				cause += " on " + plain.Nodes(slices.Compact(nodes), names)
+				cause += " on " + plain.Nodes(nodesOf(equal), names)
 			}
 			lines.Add(1, plain.Words(cause, lasted(equal, groups[i].Explanation.At)))
 			for _, line := range equal[0].Lines() {
 				lines.Add(2, line)
 			}
+			if hasVariants(equal) {
+				lines.Add(2, "the evidence is from "+equal[0].Node+"; other nodes have other numbers or names")
+			}
+		}
+		for _, rest := range others {
+			lines.Add(1, "cause: "+rest[0].Label()+" with other messages on "+plain.Nodes(nodesOf(rest), names)+"; --names=-1 shows all")
 		}
 	}
 	return lines.String()
+}
+
+func nodesOf(problems []status.Problem) []string {
+	nodes := inspect.Texts(problems, func(p status.Problem) string { return p.Node })
+	slices.Sort(nodes)
+	return slices.Compact(nodes)
+}
+
+// hasVariants reports whether the messages differ in more than what surely belongs to their nodes.
+func hasVariants(problems []status.Problem) bool {
+	variant := func(p status.Problem) string {
+		return plain.Variant(p.Text, p.Node, p.Pod) + plain.Variant(p.Evidence, p.Node, p.Pod)
+	}
+	first := variant(problems[0])
+	return slices.ContainsFunc(problems[1:], func(p status.Problem) bool { return variant(p) != first })
 }
 
 // lasted says how long the oldest of the problems has lasted.

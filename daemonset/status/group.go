@@ -9,22 +9,29 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
+	"github.com/daemonplan/daemonplan/internal/holders"
 )
 
-// These patterns match the parts of a problem that differ between nodes in ways that plain.Pattern cannot know.
-var (
-	ownedPod  = regexp.MustCompile(`used by the pod ([^/ ]*)/\S+ of the `)
-	neighbors = regexp.MustCompile(`; used by .*`)
-	gateToken = regexp.MustCompile(`\w+-\d+-\d+$`)
+const (
+	// maxRareValues is the number of rare values up to which each one is another fault.
+	maxRareValues = 3
+	// manyValues is the number of values above which nodes also share a value by chance, such as a process ID.
+	manyValues = 10
+	// aboveChance is the multiple of the median frequency from which one of many values is not rare.
+	aboveChance = 5
 )
 
-// Grouped combines the problems that differ only in their node, pod, times, addresses, IDs, counts and measurements.
-// Problems with another exit code, port, holder of a port or missing object stay apart. The first group of each label precedes
+// gateToken matches the token of a request, which differs on each node.
+var gateToken = regexp.MustCompile(`\w+-\d+-\d+$`)
+
+// Grouped combines the problems that differ only in their node, pod, times, addresses, IDs and amounts with a unit.
+// Any other word with digits separates problems, unless it has more than three values that are each rare among the nodes.
+// Problems with another exit code, host port, holder of a port or missing object stay apart. The first group of each label precedes
 // the other groups, so that the variants of one fault cannot hide another fault. Otherwise the order stays.
 func Grouped(problems []Problem) [][]Problem {
 	var first, later [][]Problem
 	seen := map[string]bool{}
-	for _, equal := range inspect.GroupBy(problems, (*Problem).groupKey) {
+	for _, equal := range byFault(problems) {
 		if label := equal[0].Label(); seen[label] {
 			later = append(later, equal)
 		} else {
@@ -34,25 +41,71 @@ func Grouped(problems []Problem) [][]Problem {
 	return append(first, later...)
 }
 
-func (p *Problem) groupKey() string {
-	key := []string{p.Label(), p.Container, strconv.FormatBool(p.Overdue), strconv.FormatBool(p.Node == "")}
-	for line := range strings.SplitSeq(p.Text+"\n"+p.Evidence+"\n"+p.Next, "\n") {
-		key = append(key, p.pattern(line))
-	}
-	return strings.Join(key, "\n")
+// pattern is the result of [plain.Pattern] for all lines of a problem.
+type pattern struct {
+	problem *Problem
+	shape   string
+	values  []string // shared by all copies of the pattern
 }
 
-// pattern returns what a line has in common with that of the same fault on another node.
-func (p *Problem) pattern(line string) string {
+func byFault(problems []Problem) (groups [][]Problem) {
+	patterns := make([]pattern, len(problems))
+	for i := range problems {
+		patterns[i] = problems[i].pattern()
+	}
+	for _, similar := range inspect.GroupBy(patterns, func(p *pattern) string { return p.shape }) {
+		for position := range similar[0].values {
+			blankRareValues(similar, position)
+		}
+	}
+	for _, equal := range inspect.GroupBy(patterns, func(p *pattern) string { return p.shape + strings.Join(p.values, " ") }) {
+		group := make([]Problem, len(equal))
+		for i := range equal {
+			group[i] = *equal[i].problem
+		}
+		groups = append(groups, group)
+	}
+	return groups
+}
+
+// blankRareValues looks at one position only, so that a process ID cannot hide the error code beside it.
+func blankRareValues(similar []pattern, position int) {
+	byValue, common := inspect.GroupBy(similar, func(p *pattern) string { return p.values[position] }), 2
+	if len(byValue) > manyValues {
+		slices.SortFunc(byValue, func(a, b []pattern) int { return cmp.Compare(len(a), len(b)) })
+		common = aboveChance * len(byValue[len(byValue)/2])
+	}
+	rare := slices.DeleteFunc(byValue, func(equal []pattern) bool { return len(equal) >= common })
+	if len(rare) <= maxRareValues {
+		return
+	}
+	for _, p := range slices.Concat(rare...) {
+		p.values[position] = ""
+	}
+}
+
+func (p *Problem) pattern() pattern {
+	shapes := []string{p.Label(), p.Container, strconv.FormatBool(p.Overdue), strconv.FormatBool(p.Node == "")}
+	var all []string
+	for line := range strings.SplitSeq(p.Text+"\n"+p.Evidence+"\n"+p.Next, "\n") {
+		shape, values := p.patternOf(line)
+		shapes, all = append(shapes, shape), append(all, values...)
+	}
+	return pattern{p, strings.Join(append(shapes, strconv.Itoa(len(all)), ""), "\n"), all}
+}
+
+// patternOf recognizes our own lines by the constants of their writers. A Problem has no field for a key,
+// because it must equal its copy from JSON.
+func (p *Problem) patternOf(line string) (shape string, values []string) {
 	switch {
 	case strings.HasPrefix(line, failsOn): // its numbers name pools, zones and versions
-		return plain.WithoutIDs(line, p.Node)
+		return plain.WithoutIDs(line, p.Node), nil
 	case p.Cause == GateClosed, p.Cause == GateHeld:
 		line = gateToken.ReplaceAllString(line, "")
 	case p.Cause == NoRoom:
-		line = neighbors.ReplaceAllString(line, "")
-	case p.LacksPort():
-		line = ownedPod.ReplaceAllString(line, "$1 ")
+		line, _, _ = strings.Cut(line, holders.AfterAmounts)
+	case strings.Contains(line, usedByPod):
+		return plain.Variant(withoutOwnedPod(line), p.Node, p.Pod), nil
 	}
 	return plain.Pattern(line, p.Node, p.Pod)
 }
@@ -64,7 +117,11 @@ func affected(equal []Problem, limit int) string {
 	if first.Node == "" {
 		text = plain.Named(names, "pod", limit)
 	}
-	if slices.ContainsFunc(equal, func(p Problem) bool { return p.Evidence != first.Evidence }) {
+	shown := plain.Variant(first.Text, first.Node, first.Pod)
+	differs := func(p Problem) bool {
+		return p.Evidence != first.Evidence || plain.Variant(p.Text, p.Node, p.Pod) != shown
+	}
+	if slices.ContainsFunc(equal, differs) {
 		text += "; the evidence is from " + cmp.Or(first.Node, first.Pod)
 	}
 	return text

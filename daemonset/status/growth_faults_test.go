@@ -134,6 +134,8 @@ func podFaults() []fault {
 		of("ImagePull", waits("ImagePullBackOff"), reports(`Failed: Failed to pull image "agent:v1": read tcp {ip}:{port}->10.1.1.1:443: timeout after {duration}`)),
 		of("CrashLoop", crashes(1, "{klog} {n} main.go:17] {node} has no lease after {n} attempts")),
 		of("CrashLoop with a long log", crashes(1, strings.Repeat("{klog} {n} main.go:17] no answer from {ip} after {duration}\n", 30))),
+		of("CrashLoop with a short ID", crashes(1, "link veth{n}a2b is down")),
+		of("CrashLoop with JSON", crashes(1, `{"ts":{unix}.5,"pid":{n},"request":"K{n}ZP","msg":"failed with {n} retries"}`)),
 		of("BadConfig", waitsWith("CreateContainerError", `name "main_{pod}_demo_{uid}_{n}" is reserved for "{id}"`)),
 		of("NotStarted without a volume", pending, reports(`FailedMount: MountVolume.SetUp failed for volume "kube-api-access-{random}" : timed out`)),
 		of("NotStarted without a sandbox", pending, reports(`FailedCreatePodSandBox: sandbox "{id}": no IP addresses available in range set: {ip}-{ip}`)),

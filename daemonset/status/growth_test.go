@@ -1,6 +1,7 @@
 package status_test
 
 import (
+	"fmt"
 	"os"
 	"regexp"
 	"strings"
@@ -135,4 +136,69 @@ func TestGroupsNameTheirExample(t *testing.T) {
 
 	got = fault{steps: []step{pending, withoutNode}}.texts(t, 5)
 	assert.Contains(t, got["status"], "affected: 5 pods")
+}
+
+func groupSizes(t *testing.T, groups ...group) (sizes []int) {
+	t.Helper()
+	r, err := status.FromSnapshot(cluster(t, groups...), status.Options{})
+	require.NoError(t, err)
+	for _, equal := range status.Grouped(r.Problems) {
+		sizes = append(sizes, len(equal))
+	}
+	return sizes
+}
+
+func TestFewVariantsStayApart(t *testing.T) {
+	for _, pair := range [][2]string{
+		{"GET /x: 403", "GET /x: 503"},
+		{"Xid 79", "Xid 48"},
+		{"rc=1", "rc=2"},
+		{"found 11.8", "found 12.1"},
+		{"found 5.15.0-91", "found 6.8.0-40"},
+		{"fault 0xc0000005", "fault 0xc0000135"},
+		{"dial tcp db:50051: i/o timeout", "dial tcp db:50052: i/o timeout"},
+		{"dial tcp {ip}:50051: i/o timeout", "dial tcp {ip}:50052: i/o timeout"},
+		{"exit status 1 process ended", "exit status 2 process ended"},
+	} {
+		assert.Equal(t, []int{1, 1}, groupSizes(t, nodes(1, crashes(1, pair[0])), nodes(1, crashes(1, pair[1]))), pair)
+		assert.ElementsMatch(t, []int{20, 1}, groupSizes(t, nodes(20, crashes(1, "pid {n} "+pair[0])), nodes(1, crashes(1, "pid {n} "+pair[1]))), pair)
+	}
+}
+
+func TestManyVariants(t *testing.T) {
+	own, shared, full := crashes(1, "Xid {n}"), crashes(1, "Xid 79"), refusedFor(noPorts)
+	assert.Equal(t, []int{1, 1, 1}, groupSizes(t, nodes(3, own)))
+	assert.Equal(t, []int{4}, groupSizes(t, nodes(4, own)))
+	assert.ElementsMatch(t, []int{5, 2}, groupSizes(t, nodes(5, own), nodes(2, shared)))
+	assert.ElementsMatch(t, []int{95, 5}, groupSizes(t, nodes(95, own), nodes(5, shared)))
+	assert.ElementsMatch(t, []int{9, 70, 20}, groupSizes(t, nodes(9, own), nodes(70, shared), nodes(20, crashes(1, "Xid 48"))))
+	byChance := func(o *daemonset.Objects) { crashes(1, fmt.Sprint("pid ", indexOf(o)%30))(o) }
+	assert.Equal(t, []int{100}, groupSizes(t, nodes(100, byChance)))
+	for name, steps := range map[string][]step{
+		"exit code": {func(o *daemonset.Objects) { crashes(int32(1+indexOf(o)), "")(o) }},
+		"host port": {func(o *daemonset.Objects) { heldBy("DaemonSet", "gauge", "gauge", int32(7410+indexOf(o)))(o) }, full},
+		"holder":    {heldBy("DaemonSet", "gauge{n}", "gauge", 7410), full},
+	} {
+		assert.Len(t, groupSizes(t, nodes(6, steps...)), 6, name)
+	}
+	for format, text := range of("", waitsWith("CreateContainerError", "pid {n}")).texts(t, 5) {
+		assert.Regexp(t, `the evidence is from n000|on n000\d for`, text, format)
+	}
+}
+
+func TestNoMessageMakesTheTextGrow(t *testing.T) {
+	f := of("", crashes(1, "no {word}"))
+	few, many := f.texts(t, 5), f.texts(t, 100)
+	for _, format := range []string{"explain", "summary"} {
+		assert.Equal(t, 4, strings.Count(few[format], "exit code"), few[format])
+		assert.Equal(t, 4, strings.Count(many[format], "exit code"), many[format])
+	}
+	s := cluster(t, nodes(10, f.steps...), nodes(3, crashes(1, "frequent")), nodes(10, f.steps...), nodes(1, outOfMemory))
+	got := textsOf(t, s, daemonset.Options{})
+	for _, want := range []string{"frequent", "OOMKilled", "17 nodes", "=-1 shows all"} {
+		assert.Contains(t, got["explain"], want)
+		assert.Contains(t, got["summary"], want)
+	}
+	all := explain.DescribeCauses(explain.Grouped(explain.Nodes(s, plantest.Compute(t, s))), -1)
+	assert.Equal(t, 22, strings.Count(all, "  cause: "))
 }

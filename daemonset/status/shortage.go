@@ -21,6 +21,12 @@ import (
 // minRaise is the factor from which a raised request, and not that of the template, is likely to be the cause.
 const minRaise = 1.25
 
+// These words precede the holder of a host port, and its owner.
+const (
+	usedByPod = " is used by the pod "
+	ofOwner   = " of the "
+)
+
 // LacksPort reports whether the scheduler or the kubelet refuses the pod, because one of its host ports is taken.
 // The evidence names the holder if the snapshot has the other pods of the node.
 func (p Problem) LacksPort() bool {
@@ -92,7 +98,7 @@ func (e *evaluation) addPortHolders(p *Problem, pod *corev1.Pod) {
 			continue
 		}
 		holder := slices.MinFunc(holders, func(a, b hostPort) int { return cmp.Compare(a.holder(), b.holder()) })
-		p.note("", fmt.Sprintf("the host port %d/%s is used by the pod %s", own.number, own.protocol, holder.withOwner()))
+		p.note("", fmt.Sprintf("the host port %d/%s", own.number, own.protocol)+usedByPod+holder.withOwner())
 		p.Next = "Give one of the two pods another host port, or keep one of them off the node. Change their owners, because a deleted pod returns."
 		if metav1.IsControlledBy(holder.pod, e.ds) {
 			p.Next = "An earlier pod of the DaemonSet holds the port. If maxSurge keeps that pod, use maxUnavailable instead."
@@ -116,7 +122,18 @@ func (h hostPort) withOwner() string {
 	if owner == nil || owner.Name == "" || owner.Kind == "Node" {
 		return h.holder()
 	}
-	return h.holder() + " of the " + owner.Kind + " " + owner.Name
+	return h.holder() + ofOwner + owner.Kind + " " + owner.Name
+}
+
+// withoutOwnedPod removes the name of the holder from the evidence of addPortHolders, if its owner follows.
+func withoutOwnedPod(evidence string) string {
+	port, holder, _ := strings.Cut(evidence, usedByPod)
+	pod, owner, found := strings.Cut(holder, ofOwner)
+	if !found {
+		return evidence
+	}
+	namespace, _, _ := strings.Cut(pod, "/")
+	return plain.Words(port, namespace, owner)
 }
 
 func (h hostPort) conflictsWith(other hostPort) bool {

@@ -115,24 +115,32 @@ func stages(r *daemonset.Rollout) string {
 // problems writes the nodes of each fault, and the diagnosis of the first one. Pods that start or stop normally are left out.
 func (p *page) problems(all []status.Problem, now time.Time) {
 	faults := slices.DeleteFunc(slices.Clone(all), func(f status.Problem) bool { return f.Next == "" && !f.Overdue })
-	for _, same := range status.Grouped(faults) {
-		var gs groups
-		seen := map[string]bool{}
-		for _, f := range same {
-			if f.Node == "" {
-				gs.add(cell{"failing", red}, f.Label(), "pod", f.Pod)
-			} else if !seen[f.Node] {
-				gs.add(cell{"failing", red}, f.Label(), "node", f.Node)
-			}
-			seen[f.Node] = true
-		}
-		p.groups(gs)
+	shown, others := inspect.Largest(status.Grouped(faults), (*status.Problem).Label)
+	for _, same := range shown {
+		p.groups(failing(same))
 		first := same[0]
 		text := plain.Join(": ", plain.Words(example(same, now), plain.For(first.Since, now)), first.Text)
 		for _, text := range slices.Concat([]string{text}, strings.Split(first.Evidence, "\n"), []string{first.Next}) {
 			p.paragraph(cell{}, text)
 		}
 	}
+	for _, rest := range others {
+		p.groups(failing(rest))
+		p.paragraph(cell{}, "with other messages; status -o text --problems=-1 shows all")
+	}
+}
+
+func failing(problems []status.Problem) (gs groups) {
+	seen := map[string]bool{}
+	for _, f := range problems {
+		if f.Node == "" {
+			gs.add(cell{"failing", red}, f.Label(), "pod", f.Pod)
+		} else if !seen[f.Node] {
+			gs.add(cell{"failing", red}, f.Label(), "node", f.Node)
+		}
+		seen[f.Node] = true
+	}
+	return gs
 }
 
 // example names the first node of a group if its diagnosis is not that of all nodes. Otherwise it is empty.
