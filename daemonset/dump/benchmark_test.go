@@ -28,8 +28,8 @@ func BenchmarkLoad(b *testing.B) {
 				runtime.GC()
 				peak := watchHeap()
 				for b.Loop() {
-					c, err := dump.Load(path)
-					require.NoError(b, err)
+					c := dump.Cluster{Trim: true}
+					require.NoError(b, c.ReadPath(path))
 					require.Len(b, c.DaemonSets()[0].Objects.OtherPods, pods)
 				}
 				b.ReportMetric(float64(peak())/1e6, "peak-heap-MB")

@@ -16,6 +16,11 @@ import (
 // Cluster contains the objects of one cluster at one time. Its zero value is empty, and Read adds objects. Callers must not
 // modify the objects that it returns, because DaemonSets share them.
 type Cluster struct {
+	// Trim saves memory by dropping fields that the library does not read. Set it before the first Read, unless your own code,
+	// such as a policy, reads these fields. Nodes lose their images, and pods their commands, variables and mounts. Pods of ReplicaSets,
+	// StatefulSets and Jobs keep little more than their labels and their use of the node. Only DaemonSets keep their managed fields.
+	Trim bool
+
 	daemonSets []*appsv1.DaemonSet
 	nodes      []*corev1.Node
 	pods       map[string][]*corev1.Pod // by namespace

@@ -8,8 +8,7 @@
 //   - If an object occurs twice, the newer state counts. Two generations of a DaemonSet are an error, because their pods would mix.
 //   - An invalid object stops only the DaemonSets that need it. A broken or cut-off file with objects stops all of them.
 //   - Unknown fields are ignored, except in a pod template; see [Cluster.DaemonSets].
-//   - To save memory, pods lose their commands, variables and mounts. Pods of ReplicaSets, StatefulSets and Jobs keep little more than
-//     their labels and their use of the node.
+//   - Objects stay complete. To save memory with a large dump, set Cluster.Trim, and call [Cluster.ReadPaths] instead of [Load].
 //
 // # Side files
 //

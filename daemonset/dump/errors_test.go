@@ -180,7 +180,7 @@ func TestDaemonSetsAreSorted(t *testing.T) {
 }
 
 func TestOnlyDaemonSetsKeepManagedFields(t *testing.T) {
-	s := &dump.Cluster{}
+	s := &dump.Cluster{Trim: true}
 	text := strings.Replace(daemonSetJSON, `"name"`, `"managedFields":[{"manager":"kubectl"}],"name"`, 1)
 	require.NoError(t, s.Read("f", strings.NewReader(text)))
 	require.NoError(t, s.Read("g", strings.NewReader(`{"apiVersion":"v1","kind":"Node","metadata":{"name":"a","managedFields":[{"manager":"kubelet"}]}}`)))

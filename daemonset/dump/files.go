@@ -303,5 +303,5 @@ func (l *loader) readPlain(in input, headRole role) error {
 	if role == ignoredFile {
 		return l.skip(in)
 	}
-	return l.addOrDefer(in, role, decodeText(in.name, impliedBy(in.path), text))
+	return l.addOrDefer(in, role, l.cluster.decodeText(in.name, impliedBy(in.path), text))
 }

@@ -108,7 +108,7 @@ func TestReadNeedsLittleMemory(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			var peak, rest int
 			for i := 0; i == 0 || peak >= 8*len(text) && i < 5; i++ { // what is allocated during a collection counts too
-				s := &dump.Cluster{}
+				s := &dump.Cluster{Trim: true}
 				peak, rest = memoryOf(func() { assert.NoError(t, s.Read("dump", strings.NewReader(text))) })
 				require.NoError(t, s.Err())
 				assert.Len(t, s.ObjectsOf(&appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{Namespace: "demo"}}).Pods, 300)

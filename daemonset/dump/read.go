@@ -19,17 +19,18 @@ const maxTyped = 1 << 20
 // decoder decodes the parts of one file. It is safe for concurrent use.
 type decoder struct {
 	mayBeTyped bool
+	trims      bool     // see Cluster.Trim
 	specs      sync.Map // the first *corev1.PodSpec with each hash; see share
 }
 
 // decodeText returns the objects of a YAML or JSON text. It may overwrite the text. The name is for messages, and
 // implied is the header of objects without a kind.
-func decodeText(name string, implied header, text []byte) content {
+func (c *Cluster) decodeText(name string, implied header, text []byte) content {
 	clean, err := removeMessages(yamltext.Normalize(text))
 	if err != nil {
 		return content{err: fmt.Errorf("%s: %w", name, err)}
 	}
-	d := &decoder{mayBeTyped: len(clean.text) <= maxTyped}
+	d := &decoder{mayBeTyped: len(clean.text) <= maxTyped, trims: c.Trim}
 	found := decodeAll(documents(name, implied, clean.text), func(p part) content {
 		found := d.document(p)
 		if found.err != nil {

@@ -55,7 +55,7 @@ func (c *Cluster) storeNew(e *entry) {
 
 // storeAgain keeps the newer copy of an object.
 func (c *Cluster) storeAgain(first, second *entry) {
-	if equality.Semantic.DeepEqual(first.object, second.object) {
+	if c.areEqual(first.object, second.object) {
 		return
 	}
 	for _, pair := range [][2]*entry{{first, second}, {second, first}} {
@@ -80,6 +80,14 @@ func (c *Cluster) storeAgain(first, second *entry) {
 	if order < 0 {
 		first.become(second)
 	}
+}
+
+// areEqual ignores the fields that Trim drops, because collectors omit or redact them in some copies of an object.
+func (c *Cluster) areEqual(a, b object) bool {
+	if !c.Trim {
+		a, b = trimmedCopy(a), trimmedCopy(b)
+	}
+	return equality.Semantic.DeepEqual(a, b)
 }
 
 // become takes the value of another copy. The lists point to the object of the first one.

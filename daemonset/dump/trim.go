@@ -37,6 +37,12 @@ func (d *decoder) trim(obj object) {
 	}
 }
 
+func trimmedCopy(obj object) object {
+	obj, _ = obj.DeepCopyObject().(object) // a copy has the same type
+	new(decoder).trim(obj)
+	return obj
+}
+
 // trimWorkloadPod trims a pod that can never be a daemon pod. Only its use of the node matters.
 func trimWorkloadPod(pod *corev1.Pod) {
 	pod.Annotations, pod.Spec.Tolerations, pod.Spec.SecurityContext = nil, nil, nil

@@ -22,7 +22,7 @@ spec:
   containers:
   - {name: a, restartPolicyRules: [{action: RestartAllContainers}], volumeMounts: [{name: v, mountPath: /v}]}
 `
-	var c dump.Cluster
+	c := dump.Cluster{Trim: true}
 	require.NoError(t, c.Read("dump", strings.NewReader(daemonSetYAML+"---\n"+node+"---\n"+pod)))
 	objects := c.DaemonSets()[0].Objects
 	require.Len(t, objects.Pods, 1)
@@ -30,4 +30,18 @@ spec:
 	assert.Regexp(t, "OSMismatch.*NodeFeatureMissing.*RestartAll.*NodeFeatureMissing.*UserNamespaces",
 		fit.NewMatcher(spec, fit.Options{}).Evaluate(objects.Nodes[0], nil).String())
 	assert.Len(t, spec.Containers[0].VolumeMounts, 1, "they can have bindMountOptions")
+}
+
+func TestTrimsOnlyOnRequest(t *testing.T) {
+	const node = nodeYAML + "status: {images: [{names: [agent]}]}\n"
+	const pod = podYAML + "  labels: {app: agent}\nspec: {containers: [{name: a, env: [{name: ROLE, value: leader}]}]}\n"
+	for trims, want := range map[bool]int{false: 1, true: 0} {
+		c := dump.Cluster{Trim: trims}
+		require.NoError(t, c.Read("dump", strings.NewReader(daemonSetYAML+"---\n"+node+"---\n"+pod)))
+		require.NoError(t, c.Read("copy", strings.NewReader(strings.Replace(pod, "leader", "redacted", 1))))
+		ds := c.DaemonSets()[0]
+		require.NoError(t, ds.Err, "a redacted copy is no conflict")
+		assert.Len(t, ds.Objects.Nodes[0].Status.Images, want)
+		assert.Len(t, ds.Objects.Pods[0].Spec.Containers[0].Env, want)
+	}
 }

@@ -92,7 +92,6 @@ func describe(p daemonset.Plan) string {
 
 // handler adds /plans to the paths of the controller.
 func (p *plans) handler(c *clientgo.Controller, options daemonset.Options) http.Handler {
-	driver := c.Driver() // before the caches fill, so that they keep what Program.Plan can read
 	mux := http.NewServeMux()
 	mux.Handle("/", c.Handler())
 	// The last sync of each DaemonSet, on the replica that reconciles. The URL must have an IP address or localhost as its host,
@@ -102,7 +101,7 @@ func (p *plans) handler(c *clientgo.Controller, options daemonset.Options) http.
 	// The same rule applies to the host.
 	mux.HandleFunc("GET /plans/{namespace}/{name}", requireAddress(func(w http.ResponseWriter, r *http.Request) {
 		key := types.NamespacedName{Namespace: r.PathValue("namespace"), Name: r.PathValue("name")}
-		snapshot, err := observe(r.Context(), c, driver, key)
+		snapshot, err := observe(r.Context(), c, key)
 		if errors.Is(err, clusterapi.ErrNotFound) {
 			http.Error(w, err.Error(), http.StatusNotFound)
 			return
@@ -164,14 +163,14 @@ func withoutContent(r *appsv1.ControllerRevision) *appsv1.ControllerRevision {
 }
 
 // observe returns the input of a plan. If the DaemonSet is being synced, observe tries again until planTimeout.
-func observe(ctx context.Context, c *clientgo.Controller, driver *clusterapi.Driver, key types.NamespacedName) (daemonset.Snapshot, error) {
+func observe(ctx context.Context, c *clientgo.Controller, key types.NamespacedName) (daemonset.Snapshot, error) {
 	if err := c.Ready(); err != nil {
 		return daemonset.Snapshot{}, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, planTimeout)
 	defer cancel()
 	for {
-		observation, err := driver.Observe(ctx, key)
+		observation, err := c.Driver().Observe(ctx, key)
 		if err == nil {
 			return observation.Snapshot(), nil
 		}

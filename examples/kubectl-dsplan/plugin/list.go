@@ -55,7 +55,7 @@ type listing struct {
 // read answers a query. If a page token expires, it starts again, because the earlier pages can contain deleted objects.
 func (a *app) read(ctx context.Context, q query) (*listing, error) {
 	for attempt := 1; ; attempt++ {
-		l := &listing{query: q, app: a}
+		l := &listing{query: q, app: a, cluster: dump.Cluster{Trim: true}}
 		if err := l.readAll(ctx); !apierrors.IsResourceExpired(err) || attempt == maxReads {
 			return l, err
 		}

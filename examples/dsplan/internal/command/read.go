@@ -18,7 +18,7 @@ func (r *run) read(files ...string) *dump.Cluster {
 	if slices.ContainsFunc(files, r.isLive) {
 		return r.readLive(nil)
 	}
-	snapshot := &dump.Cluster{}
+	snapshot := &dump.Cluster{Trim: true}
 	r.show("reading " + describeFiles(files))
 	errs := snapshot.ReadPaths(r.in, files...)
 	r.progress.clear()
