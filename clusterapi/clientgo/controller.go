@@ -46,11 +46,8 @@ type Config struct {
 	// Options.Scheduling or Options.Surge those of trim.ForScheduling. That is enough for all policies of package rollout/policy.
 	// Options.CustomizePod always gets complete nodes. With a Factory, Trim has no effect.
 	//
-	// If Trim is false, these objects stay complete, and the Controller trims only the others:
-	//
-	//   - With Driver.Select or Runner.OnSync: DaemonSets and ControllerRevisions.
-	//   - With any Options.Policy: also nodes, and the pods that a DaemonSet controls or can adopt.
-	//   - With WrapSyncer, or after a call of [Controller.Driver]: all objects that a snapshot can contain.
+	// If Trim is false, each object that a snapshot can contain stays complete. The Controller then trims only the pods of other
+	// workloads, and with Options.Scheduling or Options.Surge nothing.
 	Trim bool
 
 	// Driver configures the syncs. Its fields API, Incremental and Options.Owner must not be set. AllPodEvents is always true.
@@ -77,7 +74,6 @@ type Config struct {
 type Controller struct {
 	cfg      Config
 	api      *API
-	trimmer  *trimmer
 	driver   *clusterapi.Driver
 	runner   *clusterapi.Runner
 	metrics  *Metrics
@@ -93,7 +89,6 @@ func New(cfg Config) (*Controller, error) {
 	if !cfg.Driver.Options.Owner.Empty() {
 		return nil, errors.New("clientgo: Config.Driver.Options.Owner is set, but a Controller reconciles only DaemonSets")
 	}
-	trimmer := &trimmer{cfg: cfg}
 	api := &API{Client: cfg.Client, Recorder: cfg.Recorder}
 	if err := cfg.configureSyncer(api); err != nil {
 		return nil, err
@@ -104,7 +99,7 @@ func New(cfg Config) (*Controller, error) {
 	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
 	cfg.Driver.Logger = cmp.Or(cfg.Driver.Logger, cfg.Logger)
 	if cfg.Factory == nil {
-		cfg.Factory = newFactory(cfg, trimmer.transform)
+		cfg.Factory = newFactory(cfg)
 	}
 	caches, err := NewCaches(cfg.Factory)
 	if err != nil {
@@ -112,7 +107,7 @@ func New(cfg Config) (*Controller, error) {
 	}
 	caches.AllPods = readsAllPods(cfg)
 	api.Caches = caches
-	c := &Controller{cfg: cfg, api: api, trimmer: trimmer}
+	c := &Controller{cfg: cfg, api: api}
 	cfg.Driver.API, cfg.Driver.Incremental, cfg.Driver.AllPodEvents = c.api, true, true
 	if c.driver, err = clusterapi.NewDriver(cfg.Driver); err != nil {
 		return nil, err
@@ -149,12 +144,8 @@ func readsAllPods(cfg Config) bool {
 	return cfg.Driver.Options.Scheduling != nil || cfg.Driver.Options.Surge != daemonset.SurgeAnyway
 }
 
-// Driver returns the Driver of the Controller. Call it before [Controller.Run] if you read the objects of its snapshots. Without
-// Config.Trim, the Controller stops trimming these objects at this call, but it cannot restore those that it has cached already.
-func (c *Controller) Driver() *clusterapi.Driver {
-	c.trimmer.hasDriver.Store(true)
-	return c.driver
-}
+// Driver returns the Driver of the Controller.
+func (c *Controller) Driver() *clusterapi.Driver { return c.driver }
 
 // synced logs and counts a sync.
 func (c *Controller) synced(r clusterapi.SyncRecord) {

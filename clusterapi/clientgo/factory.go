@@ -15,11 +15,11 @@ import (
 )
 
 // newFactory returns a factory whose informers transform each object.
-func newFactory(cfg Config, transform cache.TransformFunc) informers.SharedInformerFactory {
+func newFactory(cfg Config) informers.SharedInformerFactory {
 	resync := max(0, cmp.Or(cfg.Resync, DefaultResync))
-	factory := informers.NewSharedInformerFactoryWithOptions(cfg.Client, resync, informers.WithTransform(transform))
+	factory := informers.NewSharedInformerFactoryWithOptions(cfg.Client, resync, informers.WithTransform(cfg.transform))
 	factory.InformerFor(&corev1.Pod{}, func(client kubernetes.Interface, resync time.Duration) cache.SharedIndexInformer {
-		return newPodInformer(client, resync, transform)
+		return newPodInformer(client, resync, cfg.transform)
 	})
 	return factory
 }

@@ -32,7 +32,7 @@ func TestPodsAreTrimmedPageByPage(t *testing.T) {
 	}
 	client := newClient(t, server)
 	pods := &pageSpy{PodInterface: client.CoreV1().Pods(""), t: t}
-	controller, stop := start(t, clientgo.Config{Client: clientWithPods{client, coreWithPods{client.CoreV1(), pods}}})
+	controller, stop := start(t, clientgo.Config{Trim: true, Client: clientWithPods{client, coreWithPods{client.CoreV1(), pods}}})
 	require.Eventually(t, func() bool { return controller.Ready() == nil }, timeout, tick)
 	require.NoError(t, stop())
 	require.Len(t, pods.pages, 3)
@@ -84,7 +84,7 @@ func TestCachesForScheduling(t *testing.T) {
 	_, err = fake.Edit(server.Cluster, agent, func(ds *appsv1.DaemonSet) { ds.Spec.Template.Spec.Containers[0].Ports = port })
 	require.NoError(t, err)
 	options := daemonset.Options{Scheduling: &fit.Options{}}
-	controller, stop := start(t, clientgo.Config{Client: newClient(t, server), Driver: clusterapi.Config{Options: options, Now: server.Now}})
+	controller, stop := start(t, clientgo.Config{Trim: true, Client: newClient(t, server), Driver: clusterapi.Config{Options: options, Now: server.Now}})
 	requireAvailable(t, server, "registry.example/agent:v1", 1)
 	require.NoError(t, stop())
 	require.Equal(t, "b", fake.List[*corev1.Pod](server.Cluster, agent.Namespace)[0].Spec.NodeName)

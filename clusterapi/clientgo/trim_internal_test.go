@@ -27,32 +27,22 @@ func TestCachesKeepWhatCallersCanRead(t *testing.T) {
 		surges     = func(cfg *Config) { cfg.Driver.Options.Surge = daemonset.SurgeIfFits }
 		trims      = func(cfg *Config) { cfg.Trim = true }
 
-		apps = []string{"daemonset", "revision"}
-		own  = append([]string{"node", "daemon-pod", "pull-pod", "orphan"}, apps...)
-		all  = append([]string{"other-pod"}, own...)
+		own = []string{"daemonset", "revision", "node", "daemon-pod", "pull-pod", "orphan"}
+		all = append([]string{"other-pod"}, own...)
 	)
 	type changes = []func(*Config)
 	for name, tt := range map[string]struct {
-		give        changes
-		callsDriver bool
-		want        []string
+		give changes
+		want []string
 	}{
-		"no function":             {},
-		"no function, Scheduling": {give: changes{schedules}},
-		"Select":                  {give: changes{selects}, want: apps},
-		"OnSync":                  {give: changes{onSync}, want: apps},
-		"Steering":                {give: changes{selects, steers}, want: apps},
-		"CustomizePod":            {give: changes{customizes}, want: []string{"node"}},
-		"Policy":                  {give: changes{hasPolicy}, want: own},
-		"Policy, Steering":        {give: changes{hasPolicy, selects, steers}, want: own},
-		"Policy, Scheduling":      {give: changes{hasPolicy, schedules}, want: own},
-		"Policy, Surge":           {give: changes{hasPolicy, surges}, want: own},
-		"WrapSyncer":              {give: changes{wraps}, want: own},
-		"WrapSyncer, Surge":       {give: changes{wraps, surges}, want: all},
-		"Driver":                  {callsDriver: true, want: own},
-		"Driver, Scheduling":      {give: changes{schedules}, callsDriver: true, want: all},
-		"Trim":                    {give: changes{trims, selects, onSync, hasPolicy, wraps, schedules}, callsDriver: true},
-		"Trim, CustomizePod":      {give: changes{trims, customizes}, want: []string{"node"}},
+		"only the Driver":    {want: own},
+		"Policy":             {give: changes{hasPolicy}, want: own},
+		"Policy, Steering":   {give: changes{hasPolicy, selects, steers}, want: own},
+		"Scheduling":         {give: changes{schedules}, want: all},
+		"Policy, Surge":      {give: changes{hasPolicy, surges}, want: all},
+		"Trim":               {give: changes{trims, selects, onSync, hasPolicy, wraps}},
+		"Trim, Scheduling":   {give: changes{trims, hasPolicy, schedules}},
+		"Trim, CustomizePod": {give: changes{trims, customizes}, want: []string{"node"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -62,9 +52,6 @@ func TestCachesKeepWhatCallersCanRead(t *testing.T) {
 			}
 			c, err := New(cfg)
 			require.NoError(t, err)
-			if tt.callsDriver {
-				c.Driver()
-			}
 			c.cfg.Factory.Start(t.Context().Done())
 			c.cfg.Factory.WaitForCacheSync(t.Context().Done())
 			var complete []string

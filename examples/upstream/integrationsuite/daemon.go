@@ -37,7 +37,7 @@ func NewDaemonSetsController( //nolint:revive // the stock function has the same
 // default number.
 func (c *DaemonSetsController) Run(ctx context.Context, _ int) {
 	logger := klog.FromContext(ctx)
-	controller, err := clientgo.New(clientgo.Config{Client: c.client, Driver: clusterapi.Config{StatusDelay: time.Second}, Logger: slog.New(logr.ToSlogHandler(logger))})
+	controller, err := clientgo.New(clientgo.Config{Client: c.client, Trim: true, Driver: clusterapi.Config{StatusDelay: time.Second}, Logger: slog.New(logr.ToSlogHandler(logger))})
 	if err == nil {
 		err = controller.Run(ctx)
 	}
