@@ -61,6 +61,18 @@ func TestAffectsPlacement(t *testing.T) {
 	}
 }
 
+func TestChangesThatOnlyPoliciesRead(t *testing.T) {
+	for name, held := range map[string]*corev1.Node{
+		"annotation": newNode(func(n *corev1.Node) { n.Annotations = map[string]string{"hold": "yes"} }),
+		"cordon":     newNode(func(n *corev1.Node) { n.Spec.Unschedulable = true }),
+	} {
+		steering := events.NewDaemonSetIndex(daemonset.Options{Steer: true})
+		assert.True(t, steering.AffectsNode(held, newNode()), name)
+		assert.False(t, steering.AffectsNode(held, held.DeepCopy()), name)
+		assert.False(t, events.NewDaemonSetIndex(daemonset.Options{}).AffectsNode(held, newNode()), name)
+	}
+}
+
 // shuttingDown returns a change that sets the conditions of a shutdown, as in the heartbeat with this number.
 func shuttingDown(heartbeat string) func(*corev1.Node) {
 	return func(n *corev1.Node) {
