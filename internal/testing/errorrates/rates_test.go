@@ -6,6 +6,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/daemonplan/daemonplan/internal/testing/gen"
 )
 
@@ -70,5 +72,6 @@ func TestRates(t *testing.T) {
 		sum := s.measure(t, 0, s.ratedSeeds())
 		played[s.String()] = score(fmt.Sprintf("seeds=%d wrong=%d harmed=%d most-harmed=%d", s.ratedSeeds(), sum.trials-sum.correct, sum.harm, sum.worstHarm))
 	}
+	require.NotEmpty(t, played, "no line of %s has the name in DAEMONPLAN_TRACE", ratesFile)
 	checkScores(t, ratesFile, played)
 }

@@ -113,7 +113,6 @@ func readAllowedChanges(t *testing.T) []string {
 // worse.yaml allows it.
 func checkScores(t *testing.T, file string, played scores) {
 	t.Helper()
-	require.NotEmpty(t, played)
 	compareScores(t, file, played, readAllowedChanges(t))
 }
 

@@ -85,13 +85,13 @@ func (c cell) matches(line string) bool {
 // testdata/look-alikes.txt to be wrong. No cell may be worse than in testdata/mishaps.txt.
 //
 // It plays a fifth of the table, and all of it with DAEMONPLAN_ALL_SEEDS.
-// DAEMONPLAN_CELLS selects cells as a line of look-alikes.txt does. A single cell logs all that happens:
+// DAEMONPLAN_CELLS selects cells as a line of look-alikes.txt does, or one by its name. A single cell logs all that happens:
 //
 //	DAEMONPLAN_CELLS='good backend all bake 3 steer plain' go test -v -run TestMishaps ./internal/testing/errorrates
 func TestMishaps(t *testing.T) {
 	defer debug.SetGCPercent(debug.SetGCPercent(800))
 	table, listed := cells(), lookAlikes(t)
-	if line := os.Getenv("DAEMONPLAN_CELLS"); line != "" {
+	if line := strings.ReplaceAll(os.Getenv("DAEMONPLAN_CELLS"), "/", " "); line != "" {
 		table = slices.DeleteFunc(table, func(c cell) bool { return !c.matches(line) })
 		require.NotEmpty(t, table, "no cell matches DAEMONPLAN_CELLS")
 	} else if gen.Seeds(0, 1) == 0 {
