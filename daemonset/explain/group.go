@@ -15,7 +15,7 @@ import (
 )
 
 // Group contains the nodes with the same explanation, except for names, times, problems and Finding.Has.
-// The values of their taints can differ in such names and times. Finding.Problem then names the first node as an example.
+// Their taints can have more than three values that differ in such names and times. Finding.Problem then names the first node as an example.
 type Group struct {
 	Explanation NodeExplanation  `json:"story"` // of the first node
 	Nodes       []string         `json:"nodes"`
@@ -29,7 +29,7 @@ type Group struct {
 // [Nodes]. The groups share memory with them.
 func Grouped(nodes []NodeExplanation) []Group {
 	var groups []Group
-	for _, equal := range inspect.GroupBy(nodes, (*NodeExplanation).groupKey) {
+	for _, equal := range byExplanation(nodes) {
 		g := Group{Explanation: example(equal), From: equal[0].Until, Until: equal[0].Until}
 		for i := range equal {
 			g.Nodes = append(g.Nodes, equal[i].Node)
@@ -41,6 +41,22 @@ func Grouped(nodes []NodeExplanation) []Group {
 	slices.SortStableFunc(groups, func(a, b Group) int {
 		return cmp.Or(cmp.Compare(a.rank(), b.rank()), cmp.Compare(len(b.Nodes), len(a.Nodes)))
 	})
+	return groups
+}
+
+// byExplanation keeps a few values of a taint apart even if they look generated, because they can name accounts or pools.
+func byExplanation(nodes []NodeExplanation) (groups [][]NodeExplanation) {
+	const fewValues = 3
+	problems := func(e *NodeExplanation) string {
+		return strings.Join(inspect.Texts(e.Findings, func(f Finding) string { return f.Problem }), "\n")
+	}
+	for _, similar := range inspect.GroupBy(nodes, (*NodeExplanation).groupKey) {
+		if exact := inspect.GroupBy(similar, problems); len(exact) <= fewValues {
+			groups = append(groups, exact...)
+		} else {
+			groups = append(groups, similar)
+		}
+	}
 	return groups
 }
 

@@ -117,12 +117,16 @@ func affected(equal []Problem, limit int) string {
 	if first.Node == "" {
 		text = plain.Named(names, "pod", limit)
 	}
-	shown := plain.Variant(first.Text, first.Node, first.Pod)
-	differs := func(p Problem) bool {
-		return p.Evidence != first.Evidence || plain.Variant(p.Text, p.Node, p.Pod) != shown
+	variant := func(p Problem) string {
+		pattern := p.pattern()
+		return strings.Join(pattern.values, " ")
 	}
-	if slices.ContainsFunc(equal, differs) {
-		text += "; the evidence is from " + cmp.Or(first.Node, first.Pod)
+	shown, source := variant(*first), "; the evidence is from "+cmp.Or(first.Node, first.Pod)
+	switch {
+	case slices.ContainsFunc(equal, func(p Problem) bool { return variant(p) != shown }):
+		return text + source + ", and other nodes have other numbers or names"
+	case slices.ContainsFunc(equal, func(p Problem) bool { return p.Evidence != first.Evidence }):
+		return text + source
 	}
 	return text
 }

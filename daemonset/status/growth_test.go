@@ -120,8 +120,10 @@ func TestDifferentFaultsStayApart(t *testing.T) {
 		groups := status.Grouped(r.Problems)
 		assert.Equal(t, [2]int{2, 6}, [2]int{len(groups), len(groups[0])}, name)
 	}
-	s := clusterOf(plantest.DaemonSet("demo/agent"), nodes(2, tainted("tier=1:NoSchedule")), nodes(2, tainted("tier=2:NoSchedule")))
-	assert.Len(t, explain.Grouped(explain.Nodes(s, plantest.Compute(t, s))), 2)
+	for _, start := range []string{"tier=", "account=12345678901"} {
+		s := clusterOf(plantest.DaemonSet("demo/agent"), nodes(2, tainted(start+"1:NoSchedule")), nodes(2, tainted(start+"2:NoSchedule")))
+		assert.Len(t, explain.Grouped(explain.Nodes(s, plantest.Compute(t, s))), 2, start)
+	}
 }
 
 // TestGroupsNameTheirExample checks that no text gives the details of one node as those of all.
@@ -182,7 +184,7 @@ func TestManyVariants(t *testing.T) {
 		assert.Len(t, groupSizes(t, nodes(6, steps...)), 6, name)
 	}
 	for format, text := range of("", waitsWith("CreateContainerError", "pid {n}")).texts(t, 5) {
-		assert.Regexp(t, `the evidence is from n000|on n000\d for`, text, format)
+		assert.Regexp(t, `the evidence is from n000.* other numbers|on n000\d for`, text, format)
 	}
 }
 
