@@ -103,9 +103,7 @@ func (d *decoder) object(p part, h header) content {
 	e.hasNamespace = e.object.GetNamespace() != ""
 	e.object.SetNamespace(e.id.namespace)
 	e.object.GetObjectKind().SetGroupVersionKind(schema.GroupVersionKind{}) // because items of a typed list have none
-	if d.trims {
-		d.trim(e.object)
-	}
+	d.trim(e.object)
 	if h.kind == daemonSetKind || d.mayBeTyped && (h.kind == nodeKind || e.object.GetResourceVersion() == "") {
 		e.text = bytes.Clone(p.text)
 	}

@@ -15,6 +15,9 @@ import (
 
 // trim removes the fields that take most of the memory of a dump, and that the library does not read.
 func (d *decoder) trim(obj object) {
+	if !d.trims {
+		return
+	}
 	managers := obj.GetManagedFields()
 	obj.SetManagedFields(nil)
 	switch obj := obj.(type) {
@@ -39,7 +42,7 @@ func (d *decoder) trim(obj object) {
 
 func trimmedCopy(obj object) object {
 	obj, _ = obj.DeepCopyObject().(object) // a copy has the same type
-	new(decoder).trim(obj)
+	(&decoder{trims: true}).trim(obj)
 	return obj
 }
 
