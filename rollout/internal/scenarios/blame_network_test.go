@@ -7,6 +7,8 @@ import (
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/daemonplan/daemonplan/daemonset/simulate"
 )
 
 // networkCrash is the end of a container, around the time at which its node goes down.
@@ -26,6 +28,12 @@ var secondCrash = networkCrash{
 
 // crashWithNode shows the crash and the outage to the same plan.
 func (l *timeline) crashWithNode(node string, crash networkCrash) {
+	l.showCrashWithNode(node, crash)
+	l.sync()
+	l.sync()
+}
+
+func (l *timeline) showCrashWithNode(node string, crash networkCrash) {
 	end := l.now.Add(-crash.earlier)
 	l.changePod(l.podsOn(node)[0], func(p *corev1.Pod) {
 		c := &p.Status.ContainerStatuses[0]
@@ -40,8 +48,6 @@ func (l *timeline) crashWithNode(node string, crash networkCrash) {
 	})
 	l.setNode(node, crash.node)
 	l.now = l.now.Add(10 * time.Second)
-	l.sync()
-	l.sync()
 }
 
 func TestOutageExcusesNoEarlierCrashLoop(t *testing.T) {
@@ -120,5 +126,24 @@ func TestNodeThatTheOldPluginTookDownIsSick(t *testing.T) {
 		l.run(time.Minute)
 		l.crashWithNode("n02", secondCrash)
 		require.Equal(t, wantRollback, l.rollback, earlier)
+	}
+}
+
+// TestAuditAcceptsRulesForNetworkPlugins simulates from a dump, because a simulation itself has no such crashes.
+func TestAuditAcceptsRulesForNetworkPlugins(t *testing.T) {
+	for _, fields := range []string{production, careful, careful + ", tolerateFailed: 1"} {
+		for _, updated := range []int{0, 1, 3} {
+			l := newTimeline(t, 5, 1, fields)
+			if updated > 0 {
+				l.release("v2")
+				l.runUntil(updated)
+				l.run(20 * time.Second)
+			}
+			l.showCrashWithNode("n00", secondCrash)
+			l.release("v2")
+			result, err := simulate.Run(t.Context(), l.snapshotNow(), simulate.Options{Plan: l.options, Limit: time.Hour})
+			require.NoError(t, err)
+			require.Empty(t, result.Audit.Violations, "%s, %d updated nodes", fields, updated)
+		}
 	}
 }
