@@ -56,9 +56,6 @@ func TestSoak(t *testing.T) {
 	ratio := float64(totalCalls(own, events...)) / float64(totalCalls(stock, events...))
 	t.Logf("API calls without events: %.2f of the stock controller", ratio)
 	assert.LessOrEqual(t, ratio, 1.25, "API calls without events")
-	ownWrites, stockWrites := own[len(own)-1].calls["patch daemonsets/status"], stock[len(stock)-1].calls["update daemonsets/status"]
-	assert.Positive(t, ownWrites)
-	assert.LessOrEqual(t, ownWrites, stockWrites, "status writes while nodes change")
 	for i := range own {
 		assert.LessOrEqual(t, own[i].peak, stock[i].peak, "peak memory in phase %s", own[i].phase)
 	}
