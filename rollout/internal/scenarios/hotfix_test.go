@@ -13,12 +13,12 @@ import (
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
-// rejectedUnderSteering returns a cluster with a budget of one node, in which n00 keeps the failed pod of v2. The policy
+// rejectedUnderSteering returns three nodes with a budget of one, of which n00 keeps the failed pod of v2. The policy
 // tolerates one node, as "production" does from 50 nodes.
-func rejectedUnderSteering(t *testing.T, nodes int, status string) *timeline {
+func rejectedUnderSteering(t *testing.T, status string) *timeline {
 	t.Helper()
 	ds := plantest.DaemonSet("demo/agent", plantest.Image("v1"), plantest.OnDelete(), plantest.Policy("{"+careful+", keepSpec: true, tolerateFailed: 1}"))
-	l := install(t, ds, daemonset.Options{Steer: true}, numberedNodes(nodes))
+	l := install(t, ds, daemonset.Options{Steer: true}, numberedNodes(3))
 	l.keepsRejected = true
 	l.runForADay()
 	l.newPodsOn("", status)
@@ -54,7 +54,7 @@ func TestSteeredHotfixHasOneCanary(t *testing.T) {
 	} {
 		for _, hotfix := range hotfixes {
 			t.Run(fmt.Sprint(hotfix, " after ", failure), func(t *testing.T) {
-				l := rejectedUnderSteering(t, 3, failure)
+				l := rejectedUnderSteering(t, failure)
 				l.releaseHotfix(hotfix)
 				l.run(9 * time.Minute)
 				require.Equal(t, []string{"n00"}, l.nodesWith("v3"))
@@ -69,7 +69,7 @@ func TestSteeredHotfixHasOneCanary(t *testing.T) {
 }
 
 func TestHotfixGoesToPodBetweenTwoCrashes(t *testing.T) {
-	l := rejectedUnderSteering(t, 3, "crash")
+	l := rejectedUnderSteering(t, "crash")
 	l.newPodsOn("", "ready")
 	l.run(2 * time.Minute)
 	l.releaseHotfix("ready")
@@ -79,7 +79,7 @@ func TestHotfixGoesToPodBetweenTwoCrashes(t *testing.T) {
 
 func TestNodeThatStartsNoPodRejectsNoHotfix(t *testing.T) {
 	for _, status := range []string{"ErrImagePull: unauthorized", "pending"} {
-		l := rejectedUnderSteering(t, 3, status)
+		l := rejectedUnderSteering(t, status)
 		l.newPodsOn("n00", status)
 		l.release("v3")
 		l.run(25 * time.Minute)
@@ -89,7 +89,7 @@ func TestNodeThatStartsNoPodRejectsNoHotfix(t *testing.T) {
 
 // TestUndoFreesHotfixFromBadNode plays a node on which each new pod crashes. A hotfix that crashes looks the same there.
 func TestUndoFreesHotfixFromBadNode(t *testing.T) {
-	l := rejectedUnderSteering(t, 3, "crash")
+	l := rejectedUnderSteering(t, "crash")
 	l.sicken("n00")
 	l.release("v3")
 	l.run(2 * time.Minute)
