@@ -3,7 +3,7 @@ module github.com/daemonplan/daemonplan/examples/goldentest
 go 1.26.0
 
 require (
-	github.com/daemonplan/daemonplan v0.0.0-20261229105112-ec9751eea824
+	github.com/daemonplan/daemonplan v0.0.0-20261230004701-deb5c766571f
 	k8s.io/api v0.37.2
 )
 
