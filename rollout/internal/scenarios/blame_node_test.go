@@ -187,3 +187,31 @@ func TestCanaryThatIsLostAfterItsStageCounts(t *testing.T) {
 	l.run(6 * time.Minute)
 	require.True(t, l.rollback)
 }
+
+func TestNodeThatMissedAReleaseAndReturnsBrokenIsSick(t *testing.T) {
+	l := newTimeline(t, 5, 1, production)
+	l.setNode("n04", corev1.ConditionUnknown)
+	l.release("v2")
+	l.run(30 * time.Minute)
+	l.requireUnattended("NodeDown=n04")
+
+	l.release("v3")
+	l.run(time.Minute)
+	l.crashOn(func(node, _ string) bool { return node == "n04" })
+	l.setNode("n04", corev1.ConditionTrue)
+	require.Equal(t, []string{"n04"}, l.nodesWith("v1"))
+	l.run(30 * time.Minute)
+	l.requireUnattended("Sick=n04")
+}
+
+func TestToleratedNodeIsNoCanaryOfTheReleaseThatOvertakes(t *testing.T) {
+	l := newTimeline(t, 8, 2, careful+", steps: [4], tolerateFailed: 1")
+	l.newPodsOn("n02", "crash")
+	l.release("v2")
+	l.run(16 * time.Minute)
+	require.Equal(t, rollout.Tolerated, l.plan.Rollout.WhyLeftOut("n02"))
+
+	l.release("v3")
+	l.run(40 * time.Minute)
+	l.requireUnattended("Tolerated=n02")
+}
