@@ -73,7 +73,7 @@ func (s *observed) isWitness() bool {
 	r, p, since := &s.attempt.Record, s.outdated, ReadyChanged(s.outdated.Object)
 	booted := UpdatedAt(p.Object).Before(s.readyChanged()) && since.Sub(s.readyChanged()) <= outageSpread
 	s.hasCome(r.Disturbed.Add(s.deadline())) // sets the timer that isDisturbed needs
-	return !booted && since.After(r.Recovered) && (!s.sick || since.After(r.Started))
+	return !booted && (!s.sick || since.After(r.Started))
 }
 
 // isDisturbed reports whether old pods witness an outage that concerns the update. One pod is not enough if there are more, because
