@@ -29,7 +29,7 @@ func (s *weighed) completion() completion { //nolint:cyclop // one list of rules
 		return nodeUpdated
 	case complete: // only the stable template selects the node
 		return nodeIgnored
-	case s.part == noPart && (s.isCounted() || s.evidence.isExcuse() && s.Object != nil || s.isSickAndWaits()):
+	case s.part == noPart && (s.isCounted() || s.evidence.isExcuse() && s.exists() || s.isSickAndWaits()):
 		return nodeLeftOut
 	case s.part == noPart:
 		return nodeIgnored
@@ -71,10 +71,10 @@ func (s *weighed) isExempt() bool {
 
 func (s *observed) whySkipped() Reason {
 	switch rules := &s.attempt.Rules; {
-	case s.reached || s.Object == nil || !s.Eligible && len(s.Pods) == 0:
+	case s.reached || !s.exists() || !s.Eligible && len(s.Pods) == 0:
 	case rules.SkipIneligible && !s.Eligible:
 		return Misscheduled
-	case rules.SkipDown && s.outage != nil && !s.held: // a gate can restart the node
+	case rules.SkipDown && s.isDown() && !s.held: // a gate can restart the node
 		return NodeDown
 	}
 	return ""
@@ -83,10 +83,10 @@ func (s *observed) whySkipped() Reason {
 // isCounted reports whether the node counts for the majority that makes a revision stable. A node that is down without a pod
 // counts too, unless it is still joining the cluster.
 func (s *observed) isCounted() bool {
-	if s.Object == nil || s.Role == OnlyStable {
+	if !s.exists() || s.Role == OnlyStable {
 		return false
 	}
-	return s.Eligible || len(s.Pods) > 0 || s.outage != nil && !s.joinedInStage()
+	return s.Eligible || len(s.Pods) > 0 || s.isDown() && !s.joinedInStage()
 }
 
 // comesOrGoes returns why the end of the update need not wait for the node; empty if it must. In a large cluster, some node is
@@ -94,7 +94,7 @@ func (s *observed) isCounted() bool {
 func (s *weighed) comesOrGoes() Reason {
 	switch p := s.updated; {
 	case !s.tolerates() || !s.attempt.isStable() || s.outdated != nil || s.held || s.evidence.isAgainst():
-	case s.Object == nil:
+	case !s.exists():
 		return NodeRemoved
 	case p != nil && p.Health == NotReady && s.hasCome(s.startsBy(p)):
 	case s.joinedInAttempt() && !s.hasCome(s.Object.CreationTimestamp.Add(s.deadline())):
@@ -106,7 +106,7 @@ func (s *weighed) comesOrGoes() Reason {
 // needsHelp reports whether the update waits for a node that will not become complete by itself.
 func (s *weighed) needsHelp(c completion) bool {
 	return s.keepsFailingPod() || s.isOverdue() || s.evidence.isAboutPull() ||
-		c.isIncomplete() && (s.outage != nil || !s.Eligible || s.hangs())
+		c.isIncomplete() && (s.isDown() || !s.Eligible || s.hangs())
 }
 
 // keepsFailingPod reports whether the update fails on the node, and its pod has not ended. A controller replaces an ended pod again
@@ -121,7 +121,7 @@ func (s *weighed) reasonToReport(a *answers) Reason {
 	switch {
 	case a.completion.isLeftOut():
 		return s.whyLeftOut()
-	case a.details[needsHelp]:
+	case a.isIn(nodesNeedingHelp):
 		return s.whyNeedsHelp()
 	}
 	return s.why
@@ -135,7 +135,7 @@ func (s *weighed) whyLeftOut() Reason {
 		return Sick
 	case s.part != noPart:
 		return s.comesOrGoes()
-	case s.outage != nil:
+	case s.isDown():
 		return NodeDown
 	case s.terms.Exempt:
 		return cmp.Or(s.terms.Wait, Exempt)
@@ -149,7 +149,7 @@ func (s *weighed) whyNeedsHelp() Reason {
 		return s.overdue
 	case s.why != "":
 		return s.why
-	case s.Object == nil:
+	case !s.exists():
 		return NodeRemoved
 	case s.hangs():
 		return StuckTerminating
@@ -157,4 +157,15 @@ func (s *weighed) whyNeedsHelp() Reason {
 		return Misscheduled
 	}
 	return PodBroken
+}
+
+// isDisrupted reports whether the update has started on the node, and has not ended there.
+func (s *weighed) isDisrupted(c completion) bool {
+	switch {
+	case s.requested: // the gate can be draining the node
+		return true
+	case s.lacksFirstPod(): // the node had no daemon to lose
+		return false
+	}
+	return s.part == reachedPart && !c.isComplete()
 }

@@ -47,7 +47,7 @@ func (a *Attempt) hasToken(o *metav1.ObjectMeta, label string) bool {
 // hasGateLabel reports whether the node has the label of the gate, or one of its pods has a request. The request need not apply.
 func (s *observed) hasGateLabel() bool {
 	key := s.attempt.Rules.Method.Gate
-	if key == "" || s.Object == nil {
+	if key == "" || !s.exists() {
 		return false
 	}
 	_, answered := s.Object.Labels[key]

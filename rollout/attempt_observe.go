@@ -25,7 +25,7 @@ type observed struct {
 	// These fields say what the node has.
 	digest            Digest
 	updated, outdated *Pod                  // nil if the node has no such pod that is not terminating
-	outage            *corev1.NodeCondition // nil if the node is ready
+	down              *corev1.NodeCondition // the Ready condition of a node that is down; otherwise nil
 	chosen            bool                  // the node is in Record.Chosen
 	held              bool                  // the node uses the budget because of the gate; see RequestLabel
 	requested         bool                  // the request for the outdated pod applies; that counts as the start of the update
@@ -57,7 +57,7 @@ func (s *observed) observe(in *Input, n *Node, terms *Terms) {
 			s.outdated = p
 		}
 	}
-	s.digest, s.outage = DigestOf(n.Name), Outage(n.Object)
+	s.digest, s.down = DigestOf(n.Name), Outage(n.Object)
 	s.chosen, s.held = inSet(a.Record.Chosen, s.digest), s.hasGateLabel()
 	s.requested = s.held && s.outdated != nil && a.IsRequested(s.outdated.Object)
 
@@ -101,7 +101,7 @@ func (s *observed) belongsTo(stage *Stage) bool {
 	if stage.Selector == nil {
 		return s.chosen
 	}
-	return s.Object != nil && stage.Selector.Matches(labels.Set(s.Object.Labels))
+	return s.exists() && stage.Selector.Matches(labels.Set(s.Object.Labels))
 }
 
 // endsRepair reports whether the node needs the current template, because a repair would delete a stable pod again.
@@ -118,26 +118,35 @@ func (s *observed) isReached() bool {
 	case s.outdated != nil:
 		return false
 	}
-	return s.Eligible || s.chosen || s.outage != nil && len(s.Pods) > 0
+	return s.Eligible || s.chosen || s.isDown() && len(s.Pods) > 0
 }
 
+// exists is false for a removed node whose pods are left.
+func (s *observed) exists() bool { return s.Object != nil }
+
+// isDown reports whether the node is NotReady or unreachable.
+func (s *observed) isDown() bool { return s.down != nil }
+
+// downSince returns when the node went down. The node must be down.
+func (s *observed) downSince() time.Time { return s.down.LastTransitionTime.Time }
+
 // works reports whether the node exists and is ready. Otherwise the Ready condition of its pod proves nothing.
-func (s *observed) works() bool { return s.Object != nil && s.outage == nil }
+func (s *observed) works() bool { return s.exists() && !s.isDown() }
 
 // unreachable reports whether the kubelet does not answer, so that a delete would not finish.
 func (s *observed) unreachable() bool {
-	return s.outage != nil && s.outage.Status != corev1.ConditionFalse
+	return s.isDown() && s.down.Status != corev1.ConditionFalse
 }
 
 // downBefore reports whether the node has been down since before the attempt.
 func (s *observed) downBefore() bool {
-	return s.outage != nil && s.outage.LastTransitionTime.Time.Before(s.attempt.Record.Started)
+	return s.isDown() && s.downSince().Before(s.attempt.Record.Started)
 }
 
 // downUntouched reports whether the node went down with its outdated pod, before an update changed anything there.
 func (s *observed) downUntouched() bool {
-	return s.outage != nil && slices.ContainsFunc(s.Pods, func(p Pod) bool { return !p.Updated }) &&
-		!slices.ContainsFunc(s.Pods, func(p Pod) bool { return p.ChangedBy(s.outage.LastTransitionTime.Time) })
+	return s.isDown() && slices.ContainsFunc(s.Pods, func(p Pod) bool { return !p.Updated }) &&
+		!slices.ContainsFunc(s.Pods, func(p Pod) bool { return p.ChangedBy(s.downSince()) })
 }
 
 // downBeforeItsPodRan reports whether the node is down or removed, and got an updated pod before its turn that never ran. That happens

@@ -22,11 +22,11 @@ func (s *observed) seesOutages() bool { return s.tolerates() || s.attempt.Rules.
 
 // sharesOutage reports whether the node went down in an outage, or its updated pod is unwell while Record.Disturbed is set.
 func (s *observed) sharesOutage() bool {
-	if s.outage == nil {
+	if !s.isDown() {
 		return s.isEvaluatedLater() && !s.wasSick() && s.isUnwell(s.updated)
 	}
 	return slices.ContainsFunc(s.attempt.Record.Outages, func(at time.Time) bool {
-		return s.outage.LastTransitionTime.Sub(at).Abs() <= outageSpread
+		return s.downSince().Sub(at).Abs() <= outageSpread
 	})
 }
 
@@ -80,10 +80,9 @@ func (s *observed) isWitness() bool {
 // single pods fail all the time. For the first deadline, the updated pods can still follow. After that, and soon after another
 // outage, one must share it. Otherwise old pods that flap would block their own fix.
 func (a *advance) isDisturbed() bool {
-	r, nodes, deadlineAgo := &a.next, &a.nodes.details, a.in.Now.Add(-a.attempt.Rules.deadline())
-	canFollow := nodes[lacksUpdatedPod] < nodes[isCounted] && (r.Disturbed.After(deadlineAgo) || r.Disturbed.IsZero() && !r.Recovered.After(deadlineAgo))
-	witnesses := nodes[isWitness]
-	return areEnough(witnesses, nodes[canWitness]) && witnesses >= min(nodes[canWitness], 2) && (canFollow || nodes[podSharesOutage] > 0)
+	r, nodes, deadlineAgo := &a.next, &a.nodes, a.in.Now.Add(-a.attempt.Rules.deadline())
+	canFollow := nodes.count(nodesWithNewPod) > 0 && (r.Disturbed.After(deadlineAgo) || r.Disturbed.IsZero() && !r.Recovered.After(deadlineAgo))
+	return areEnough(nodes.count(witnesses), nodes.count(possibleWitnesses)) && nodes.count(witnesses) >= min(nodes.count(possibleWitnesses), 2) && (canFollow || nodes.count(newPodsInOutage) > 0)
 }
 
 // hasJustFailed reports whether the updated pod had worked, and began to crash a moment ago. The kubelet needs about as long
@@ -102,7 +101,7 @@ func (s *weighed) hasJustFailed() bool {
 
 // waitsForWitnesses reports whether all failures are so new that old pods can still follow.
 func (t *Totals) waitsForWitnesses() bool {
-	return t.nodes.details[canWitness] > 0 && t.nodes.details[hasJustFailed] > 0 && t.nodes.details[hasJustFailed] == t.nodes.failing()
+	return t.nodes.count(possibleWitnesses) > 0 && t.nodes.count(freshCrashes) > 0 && t.nodes.count(freshCrashes) == t.nodes.failing()
 }
 
 // canKeepNodeDown reports whether the updated pod has errors, and the deadline of its NotReady node has not ended. Either can be
@@ -117,7 +116,7 @@ func (s *weighed) canKeepNodeDown() bool {
 
 // isCauseUnclear reports whether no further node may start, until it is known whether the template is to blame.
 func (t *Totals) isCauseUnclear(a *Attempt) bool {
-	return len(a.Record.Failed) == 0 && a.onTrial() && (!a.Record.Disturbed.IsZero() || t.waitsForWitnesses() || t.nodes.details[canKeepNodeDown] > 0)
+	return len(a.Record.Failed) == 0 && a.onTrial() && (!a.Record.Disturbed.IsZero() || t.waitsForWitnesses() || t.nodes.count(podsThatCanKeepNodeDown) > 0)
 }
 
 // loss describes a node that went down with a pod during the attempt, while the record has no outage at that time.
@@ -129,10 +128,10 @@ type loss struct {
 }
 
 func (s *observed) findLoss() loss {
-	if s.outage == nil || !s.seesOutages() || len(s.Pods) == 0 || s.downBefore() || s.sharesOutage() || s.ageAtOutage() < 0 {
+	if !s.isDown() || !s.seesOutages() || len(s.Pods) == 0 || s.downBefore() || s.sharesOutage() || s.ageAtOutage() < 0 {
 		return loss{}
 	}
-	return loss{s.outage.LastTransitionTime.Time, s.wentDownLate(), s.isUnbaked(), s.ageAtOutage()}
+	return loss{s.downSince(), s.wentDownLate(), s.isUnbaked(), s.ageAtOutage()}
 }
 
 // ageAtOutage returns how long the newest pod had existed when the node went down. It is zero if all pods terminate.
@@ -140,12 +139,12 @@ func (s *observed) ageAtOutage() time.Duration {
 	if s.newestPod() == nil {
 		return 0
 	}
-	return s.outage.LastTransitionTime.Sub(UpdatedAt(s.newestPod().Object))
+	return s.downSince().Sub(UpdatedAt(s.newestPod().Object))
 }
 
 // wentDownEarly reports whether the node went down before its updated pod had run for a deadline.
 func (s *observed) wentDownEarly() bool {
-	return s.outage != nil && s.updated != nil && s.ageAtOutage() < s.deadline()
+	return s.isDown() && s.updated != nil && s.ageAtOutage() < s.deadline()
 }
 
 // isUnbaked reports whether the node got its updated pod in the open stage, and is not known to have baked.
@@ -156,16 +155,16 @@ func (s *observed) isUnbaked() bool {
 
 // wentDownLate reports whether the node went down after its updated pod had run for two deadlines, and needed no more bake time.
 func (s *observed) wentDownLate() bool {
-	return s.outage != nil && s.updated != nil && s.ageAtOutage()/2 >= s.deadline() && !s.isUnbaked()
+	return s.isDown() && s.updated != nil && s.ageAtOutage()/2 >= s.deadline() && !s.isUnbaked()
 }
 
 // newOutages returns when enough nodes went down together, oldest first.
 func (a *advance) newOutages() (times []time.Time) {
-	least := 1 + toInt(a.nodes.details[isCounted] > 3) // a third of the nodes can be a zone
-	if a.nodes.details[isNewLoss] < least {
+	least := 1 + toInt(a.nodes.count(countedNodes) > 3) // a third of the nodes can be a zone
+	if a.nodes.count(newLosses) < least {
 		return nil
 	}
-	nodes := a.with(func(n *answers) bool { return n.details[isNewLoss] })
+	nodes := a.with(func(n *answers) bool { return n.isIn(newLosses) })
 	slices.SortFunc(nodes, func(x, y *policyResult) int { return x.loss.since.Compare(y.loss.since) })
 	for i, end := 0, 0; i < len(nodes); i++ {
 		at, last := recordTime(nodes[i].loss.since), end
@@ -189,7 +188,7 @@ func (a *advance) witnessOutage(nodes []*policyResult) bool {
 	slices.Sort(ages)
 	for _, n := range nodes {
 		differs := !n.loss.unbaked && (n.loss.age-ages[(len(ages)-1)/2]).Abs() > outageSpread
-		untouched, witnesses = untouched+toInt(n.details[isUntouched]), witnesses+toInt(n.details[isUntouched] || n.loss.late || differs)
+		untouched, witnesses = untouched+toInt(n.isIn(untouchedNodes)), witnesses+toInt(n.isIn(untouchedNodes) || n.loss.late || differs)
 	}
-	return areEnough(untouched, a.nodes.details[isUntouched]) || areEnough(witnesses, a.nodes.details[isCounted])
+	return areEnough(untouched, a.nodes.count(untouchedNodes)) || areEnough(witnesses, a.nodes.count(countedNodes))
 }

@@ -30,12 +30,12 @@ func (t *Totals) stopIfFailed(a *Attempt) {
 func (t *Totals) allowFirst(in *Input, q *quotas) {
 	t.readBaking()
 	if t.needStep(LimitReached, limitLast) {
-		disrupted := t.nodes.details[isDisrupted]
+		disrupted := t.nodes.count(disruptedNodes)
 		q.afterReached = t.budgetOf(in.budget()-disrupted, disrupted, func(b *bucket) int { return b.disrupted })
 	}
-	t.gates = stricter(max(in.budget(), 1), t.pace.Budget) - t.nodes.details[isHeld]
+	t.gates = stricter(max(in.budget(), 1), t.pace.Budget) - t.nodes.count(heldNodes)
 	// A broken pod can need a request, unless its node is left out.
-	t.yields = t.nodes.details[hasBrokenOldPod] > 0 && t.needStep(LimitPolicy, limitHeld, LimitRepair, LimitEarly)
+	t.yields = t.nodes.count(brokenOldPods) > 0 && t.needStep(LimitPolicy, limitHeld, LimitRepair, LimitEarly)
 	for _, b := range t.buckets {
 		t.allow(b, LimitMissing, t.rankQuota(q, b))
 		if t.allow(b, LimitRequested, q.forReserved.group(b.group), &q.forReserved.all) > 0 {
@@ -74,7 +74,7 @@ func (t *Totals) allowOutOfTurn(a *Attempt, q *quotas) {
 		last.nodes = 0
 	}
 	stageWaits := t.needStep(LimitBudget, LimitInPlace, LimitReserved)
-	if stageWaits && t.selected == 0 && t.nodes.details[isDisrupted] == 0 { // broken pods of later stages can fill the budget for ever
+	if stageWaits && t.selected == 0 && t.nodes.count(disruptedNodes) == 0 { // broken pods of later stages can fill the budget for ever
 		early.nodes = 1
 	}
 	for _, b := range t.buckets {
@@ -107,7 +107,7 @@ func (t *Totals) whyBeforeTurn(a *Attempt, start quota) Reason {
 // workingNodesWait reports whether nodes with an available pod can update before a sick one. They cannot behind a stage that has
 // only sick members.
 func (t *Totals) workingNodesWait() bool {
-	onlySickMembers := t.nodes.members() > 0 && t.nodes.delayingStage()+t.nodes.standing[memberBaked] == 0
+	onlySickMembers := t.nodes.members() > 0 && t.nodes.delayingStage()+t.nodes.byStanding[memberBaked] == 0
 	return t.needStep(LimitBudget, LimitReserved) || t.needStep(LimitTurn) && !onlySickMembers
 }
 

@@ -7,13 +7,13 @@ func (a *Attempt) canGoBack() bool { return a.Record.Stable != "" && a.onTrial()
 
 // worksOnMostNodes reports whether no working node is outdated or unproven, and most nodes are updated.
 func (a *advance) worksOnMostNodes() bool {
-	nodes := &a.nodes.details
-	if nodes[isOutdated]+nodes[isUnproven] > 0 || 2*a.nodes.updated() <= nodes[isCounted] {
+	nodes := &a.nodes
+	if nodes.count(outdatedNodes)+nodes.count(nodesWithoutResult) > 0 || 2*a.nodes.updated() <= nodes.count(countedNodes) {
 		return false
 	}
 	// A stable revision needs no approval or partition, so a short outage of the waiting nodes would release them.
 	waits := a.attempt.openStage() != nil || a.pace.Partition > 0
-	return !waits || nodes[lacksUpdatedPod] == 0 || !a.attempt.onTrial()
+	return !waits || nodes.count(nodesWithNewPod) == nodes.count(countedNodes) || !a.attempt.onTrial()
 }
 
 // hasDoneHarm reports whether the update is rejected, has failed, or has added to many broken nodes. The user must then be able to go back.
@@ -31,7 +31,7 @@ func (t *Totals) trialPhase(a *Attempt) Phase { //nolint:cyclop // one list of r
 	case t.pace.Partition == AllNodes && t.pace.Until.IsZero(): // the policy can be invalid or unknown, and so can its stages
 		return Updating
 	case stage == nil, r.NoneWaited && r.Passed > 0:
-	case t.nodes.details[isCounted] == 0:
+	case t.nodes.count(countedNodes) == 0:
 		return stage.phase()
 	case !r.NoneWaited || t.stagePhase(a) != AwaitingApproval:
 		return t.stagePhase(a)
@@ -46,9 +46,20 @@ func (s *observed) awaitsTurn() bool {
 
 // noneWaits reports whether a stage is open, and no node waits for it. Nodes that the stage has yet to choose do not count.
 func (t *Totals) noneWaits(a *Attempt) bool {
-	waiting := t.nodes.details[awaitsTurn]
+	waiting := t.nodes.count(nodesAwaitingTurn)
 	for p := range t.poolsOf(a) {
-		waiting -= min(p.nodes.details[awaitsTurn], max(p.size-p.nodes.members(), 0))
+		waiting -= min(p.nodes.count(nodesAwaitingTurn), max(p.size-p.nodes.members(), 0))
 	}
 	return a.openStage() != nil && waiting == 0
+}
+
+// isOutdated reports whether a working node still needs the current template.
+func (s *weighed) isOutdated() bool {
+	switch {
+	case !s.works() || !s.Eligible:
+		return false
+	case s.Missing && !s.hasTurn: // its next pod has the stable template
+		return true
+	}
+	return s.outdated != nil && !s.evidence.isExcuse()
 }

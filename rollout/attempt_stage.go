@@ -10,22 +10,24 @@ const (
 	sickMember                 // the node would be a member, but is still sick
 
 	// The stage does not wait for these members; see isOptional.
-	memberOptional         // the update is not complete there
-	memberOptionalUnjudged // the member lacks only PassedLabel
+	memberOptional               // the update is not complete there
+	memberOptionalWithoutVerdict // the member lacks only PassedLabel
 
 	// The stage waits for these members.
-	memberUpdating // the updated pod is not available, or Terms.Pending has no end
-	memberBaking   // the member is updated, and pending until Terms.Until
-	memberUnjudged // the member lacks only PassedLabel
+	memberUpdating       // the updated pod is not available, or Terms.Pending has no end
+	memberBaking         // the member is updated, and pending until Terms.Until
+	memberWithoutVerdict // the member lacks only PassedLabel
 
 	memberBaked // the member is updated, is not pending, and needs no verdict
 
 	numStandings
 )
 
-func (s standing) isMember() bool     { return s >= memberOptional }
-func (s standing) delaysStage() bool  { return s >= memberUpdating && s < memberBaked }
-func (s standing) lacksVerdict() bool { return s == memberUnjudged || s == memberOptionalUnjudged }
+func (s standing) isMember() bool    { return s >= memberOptional }
+func (s standing) delaysStage() bool { return s >= memberUpdating && s < memberBaked }
+func (s standing) lacksVerdict() bool {
+	return s == memberWithoutVerdict || s == memberOptionalWithoutVerdict
+}
 
 // standing answers where the node stands in the open stage. The first rule that applies decides.
 func (s *weighed) standing(c completion) standing { //nolint:cyclop // one list of rules
@@ -39,9 +41,9 @@ func (s *weighed) standing(c completion) standing { //nolint:cyclop // one list 
 	case ripe && (!s.needsVerdict() || s.hasVerdict(PassedLabel)):
 		return memberBaked
 	case ripe && s.isOptional():
-		return memberOptionalUnjudged
+		return memberOptionalWithoutVerdict
 	case ripe:
-		return memberUnjudged
+		return memberWithoutVerdict
 	case s.isOptional():
 		return memberOptional
 	case c == nodeUpdated && !s.terms.Until.IsZero():
@@ -49,6 +51,9 @@ func (s *weighed) standing(c completion) standing { //nolint:cyclop // one list 
 	}
 	return memberUpdating
 }
+
+// hasBaked reports whether the node is updated, and needs no more bake time.
+func (s *observed) hasBaked(c completion) bool { return c == nodeUpdated && !s.terms.Pending }
 
 // isOptional reports whether a member joined with the new template, has only lost its pod, or gets its request last.
 func (s *observed) isOptional() bool {
@@ -58,7 +63,7 @@ func (s *observed) isOptional() bool {
 
 // joinedInStage reports whether the node joined after the stage opened, or is missing, as a new node is in a stale cache.
 func (s *observed) joinedInStage() bool {
-	return s.Object == nil || s.Object.CreationTimestamp.After(s.attempt.Record.Opened)
+	return !s.exists() || s.Object.CreationTimestamp.After(s.attempt.Record.Opened)
 }
 
 // stagePhase returns what the open stage waits for. The result is empty if the stage can pass.
@@ -66,9 +71,9 @@ func (t *Totals) stagePhase(a *Attempt) Phase {
 	if phase := t.poolsPhase(a); phase != "" {
 		return phase
 	}
-	untested := t.nodes.details[runsNewTemplate] == 0 && a.Record.Passed == 0
+	untested := t.nodes.count(membersWithNewTemplate) == 0 && a.Record.Passed == 0
 	switch {
-	case untested && t.nodes.standing[sickMember] > 0:
+	case untested && t.nodes.byStanding[sickMember] > 0:
 		return Phase(StillBroken)
 	case untested:
 		return Phase(NoCanaryNodes)
@@ -100,7 +105,7 @@ func (t *Totals) poolsPhase(a *Attempt) (phase Phase) {
 // membersPhase is stagePhase for a stage that has all members, while no node fails.
 func (t *Totals) membersPhase(a *Attempt) Phase {
 	// If the stage has only new nodes, one of them must have baked.
-	baked := t.nodes.delayingStage() == 0 && (t.nodes.standing[memberBaked] > 0 || t.nodes.details[runsNewTemplate] == 0)
+	baked := t.nodes.delayingStage() == 0 && (t.nodes.byStanding[memberBaked] > 0 || t.nodes.count(membersWithNewTemplate) == 0)
 	switch {
 	case !baked && t.nodes.onlyLacksVerdicts():
 		return AwaitingAnalysis

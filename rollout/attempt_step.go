@@ -76,7 +76,7 @@ func (s *weighed) limitInTurn(u *NodeUpdate) {
 		u.Limit = limitPull
 	case u.Limit != LimitPolicy: // the pod is available or missing, so the step keeps its limit
 	case s.oldBroken || s.isExempt() || !s.attempt.Rules.LimitDamage: // only a broken pod has nothing to lose
-	case s.outage != nil: // the node would not count as reached, so no budget could limit such deletes
+	case s.isDown(): // the node would not count as reached, so no budget could limit such deletes
 		u.wait(NodeDown)
 	default:
 		u.Limit = LimitReached
@@ -90,9 +90,9 @@ func (s *observed) needsRepair() bool {
 	}
 	if !s.onTrial {
 		// At the end of every update, the previous revision remains on the nodes that are down. It is not suspected.
-		return !s.outdated.available() || s.outage != nil && s.outdated.hash() != s.attempt.Record.Previous
+		return !s.outdated.available() || s.isDown() && s.outdated.hash() != s.attempt.Record.Previous
 	}
-	return s.outage != nil && s.oldBroken && !s.expectsRecovery()
+	return s.isDown() && s.oldBroken && !s.expectsRecovery()
 }
 
 // expectsRecovery reports whether a node went down during the attempt with a pod that is known to work.

@@ -51,9 +51,9 @@ func (s *observed) wasWorkingNode() bool {
 // canTolerate reports whether Record.Tolerated can take all tolerable nodes. It takes a canary only as its first entry,
 // and only if another canary is available.
 func (a *advance) canTolerate() bool {
-	r, added := &a.next, a.nodes.details[isTolerable]
-	canaries := a.nodes.members() + a.nodes.spares() - a.nodes.details[isSickSpare]
-	if a.nodes.details[isTolerableCanary] > 0 && (len(r.Tolerated)+added > 1 || canaries < 2) {
+	r, added := &a.next, a.nodes.count(tolerableNodes)
+	canaries := a.nodes.members() + a.nodes.spares() - a.nodes.count(sickSpares)
+	if a.nodes.count(tolerableCanaries) > 0 && (len(r.Tolerated)+added > 1 || canaries < 2) {
 		return false
 	}
 	return added > 0 && len(r.Failed) == 0 && len(r.Tolerated)+added <= a.tolerance()
@@ -61,7 +61,7 @@ func (a *advance) canTolerate() bool {
 
 // tolerance returns how many nodes Rules.Tolerate allows now. An invalid value allows none.
 func (a *advance) tolerance() int {
-	limit, all := a.attempt.Rules.Tolerate, a.nodes.details[isCounted]
+	limit, all := a.attempt.Rules.Tolerate, a.nodes.count(countedNodes)
 	// New and broken nodes update early, and their number depends on the size of the cluster.
 	nodes, _ := Scale(limit, 0, max(a.nodes.updated(), all/5, 1))
 	if limit.Type == intstr.String && !a.roundsUp() { // 2% of ten nodes is no node
@@ -75,6 +75,17 @@ func (a *advance) tolerance() int {
 // From 20 nodes, it is also so if they are new or down, because a bad release then breaks more than one.
 func (a *advance) roundsUp() bool {
 	const manyNodes = 20
-	nodes := &a.nodes.details
-	return nodes[isTolerable] > 0 && nodes[lostDaemon] == 0 && (nodes[pointsAtTemplate] == 0 || nodes[isCounted] >= manyNodes)
+	nodes := &a.nodes
+	return nodes.count(tolerableNodes) > 0 && nodes.count(failuresOnWorkingNodes) == 0 && (nodes.count(failuresOfUnknownCause) == 0 || nodes.count(countedNodes) >= manyNodes)
+}
+
+// isExcusedFailure reports whether the update does not work on a sick or tolerated node. The entry is that for Record.Tolerated.
+func (s *weighed) isExcusedFailure(tolerated entry) bool {
+	switch {
+	case s.evidence == stillSick:
+		return true
+	case s.isDown() && s.isUntouched(): // this says nothing about the daemon
+		return false
+	}
+	return tolerated == stays
 }

@@ -27,10 +27,10 @@ func (t *attemptTotals) countAnswers(p *policyResult, by int) {
 	if p.completion.isLeftOut() {
 		t.leftOut.count(p, by)
 	}
-	if p.details[isWithoutPod] {
+	if p.isIn(nodesWithoutPod) {
 		t.withoutPod.count(p, by)
 	}
-	if p.details[needsHelp] {
+	if p.isIn(nodesNeedingHelp) {
 		t.needHelp.count(p, by)
 	}
 	if p.standing == memberBaking {
@@ -65,24 +65,27 @@ func (t *attemptTotals) readBaking() {
 
 // counts says how many nodes give each answer.
 type counts struct {
-	completion [numCompletions]int
-	evidence   [numEvidence]int
-	standing   [numStandings]int
-	candidacy  [numCandidacies]int
-	entries    [numLists][numEntries]int
-	details    [numDetails]int
+	byCompletion [numCompletions]int
+	byEvidence   [numEvidence]int
+	byStanding   [numStandings]int
+	byCandidacy  [numCandidacies]int
+	byEntry      [numLists][numEntries]int
+	bySet        [numSets]int
 }
 
+// count returns how many nodes are in a set.
+func (c *counts) count(set nodeSet) int { return c.bySet[set] }
+
 func (c *counts) add(a *answers, by int) {
-	c.completion[a.completion] += by
-	c.evidence[a.evidence] += by
-	c.standing[a.standing] += by
-	c.candidacy[a.candidacy] += by
+	c.byCompletion[a.completion] += by
+	c.byEvidence[a.evidence] += by
+	c.byStanding[a.standing] += by
+	c.byCandidacy[a.candidacy] += by
 	for list, entry := range &a.entries {
-		c.entries[list][entry] += by
+		c.byEntry[list][entry] += by
 	}
-	for detail, isTrue := range &a.details {
-		c.details[detail] += by * toInt(isTrue)
+	for set, contains := range &a.sets {
+		c.bySet[set] += by * toInt(contains)
 	}
 }
 
@@ -94,27 +97,27 @@ func sum[Answer ~uint8](nodes []int, matches func(Answer) bool) (total int) {
 	return total
 }
 
-func (c *counts) updated() int       { return c.completion[nodeUpdated] }
-func (c *counts) incomplete() int    { return sum(c.completion[:], completion.isIncomplete) }
-func (c *counts) failing() int       { return sum(c.evidence[:], evidence.isAgainst) }
-func (c *counts) failedPulls() int   { return sum(c.evidence[:], evidence.isAboutPull) }
-func (c *counts) members() int       { return sum(c.standing[:], standing.isMember) }
-func (c *counts) delayingStage() int { return sum(c.standing[:], standing.delaysStage) }
-func (c *counts) spares() int        { return sum(c.candidacy[:], candidacy.isSpare) }
+func (c *counts) updated() int       { return c.byCompletion[nodeUpdated] }
+func (c *counts) incomplete() int    { return sum(c.byCompletion[:], completion.isIncomplete) }
+func (c *counts) failing() int       { return sum(c.byEvidence[:], evidence.isAgainst) }
+func (c *counts) failedPulls() int   { return sum(c.byEvidence[:], evidence.isAboutPull) }
+func (c *counts) members() int       { return sum(c.byStanding[:], standing.isMember) }
+func (c *counts) delayingStage() int { return sum(c.byStanding[:], standing.delaysStage) }
+func (c *counts) spares() int        { return sum(c.byCandidacy[:], candidacy.isSpare) }
 
 // manyExcused reports whether so many nodes are sick or tolerated that the daemon is the cause, and not the nodes.
 func (c *counts) manyExcused() bool {
-	return c.details[failsExcused] > min(max(2, c.details[isCounted]/10), c.updated())
+	return c.count(excusedFailures) > min(max(2, c.count(countedNodes)/10), c.updated())
 }
 
 // onlyBakes reports whether a member bakes, and the open stage needs nothing but time and verdicts.
 func (c *counts) onlyBakes() bool {
-	return c.standing[memberBaking] > 0 && c.standing[memberUpdating] == 0 && c.failing() == 0
+	return c.byStanding[memberBaking] > 0 && c.byStanding[memberUpdating] == 0 && c.failing() == 0
 }
 
 // onlyLacksVerdicts reports whether a member needs a verdict, and none needs anything else.
 func (c *counts) onlyLacksVerdicts() bool {
-	return c.standing[memberUpdating]+c.standing[memberBaking] == 0 && sum(c.standing[:], standing.lacksVerdict) > 0
+	return c.byStanding[memberUpdating]+c.byStanding[memberBaking] == 0 && sum(c.byStanding[:], standing.lacksVerdict) > 0
 }
 
 // names is a set of nodes with their reasons. It sorts them only if the set has changed, because a changed node leaves it and returns.

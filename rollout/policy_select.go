@@ -44,7 +44,7 @@ func (t *Totals) applyPace(in *Input, q *quotas) {
 	if in.Budget.MaxSurge > 0 && t.pace.Budget > 0 && t.progress.Unavailable >= t.pace.Budget { // maxSurge can be full too
 		q.remaining.all.reason = TooManyUnavailable
 	}
-	if t.reserved+t.nodes.details[isHeld] > 0 {
+	if t.reserved+t.nodes.count(heldNodes) > 0 {
 		q.forReserved = t.budgetOf(left+t.reserved, t.unavailable-t.reserved, func(b *bucket) int { return b.unavailable - b.reserved })
 	}
 }
@@ -90,7 +90,7 @@ func (t *Totals) until(u *NodeUpdate, reason Reason) time.Time {
 	case reason != CanaryIncomplete && reason != LowerRanksFirst:
 	case !u.Limit.isBeforeTurn():
 		return t.pendingUntil(u.Terms().Rank)
-	case t.nodes.onlyBakes() && t.nodes.standing[memberUnjudged] == 0:
+	case t.nodes.onlyBakes() && t.nodes.byStanding[memberWithoutVerdict] == 0:
 		return t.bakedAt
 	}
 	return time.Time{}

@@ -46,7 +46,7 @@ func (t *Totals) countTerms(u *NodeUpdate, by int) {
 		b.pendingUntil = kube.Later(b.pendingUntil, p.terms.Until)
 	}
 	unavailable := by * max(p.progress.Unavailable, toInt(u.UsesBudget)) // a node with a surge pod uses the budget
-	b.disrupted += by * toInt(p.details[isDisrupted])
+	b.disrupted += by * toInt(p.isIn(disruptedNodes))
 	b.reserved += by * toInt(p.reserved)
 	t.reserved += by * toInt(p.reserved)
 	b.unavailable += unavailable
