@@ -32,7 +32,15 @@ func (a *Attempt) isRejected() bool {
 
 // IsApproved reports whether the attempt has this approval. Nil means that it needs none.
 func (a *Attempt) IsApproved(approval *Approval) bool {
-	return approval == nil || !a.onTrial() || a.listsAny(approval, a.Names) || a.listsAny(approval, a.Hashes) && !a.Record.StaleApproval
+	switch {
+	case approval == nil, !a.onTrial():
+		return true
+	case a.listsAny(approval, a.Names):
+		return true
+	case a.Record.StaleApproval: // the plain hash is left over from an attempt that the user has undone
+		return false
+	}
+	return a.listsAny(approval, a.Hashes)
 }
 
 func (a *Attempt) listsAny(approval *Approval, names []string) bool {

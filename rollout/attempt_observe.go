@@ -12,7 +12,7 @@ import (
 )
 
 // observed is what the objects and the record say about one node, whoever is to blame for it. Only observe sets its fields,
-// except that hasCome sets recheck.
+// except that recheckAt sets recheck.
 type observed struct {
 	*Node
 	now     time.Time
@@ -41,7 +41,7 @@ type observed struct {
 	overdue   Reason // why the update makes no progress on the node, although no pod is broken; usually empty
 	pull      pullProblem
 
-	recheck time.Time // the next time at which hasCome has another result; zero means never
+	recheck time.Time // when an answer can change by itself; zero means never
 }
 
 func (s *observed) observe(in *Input, n *Node, terms *Terms) {
@@ -51,21 +51,27 @@ func (s *observed) observe(in *Input, n *Node, terms *Terms) {
 	for i := range n.Pods {
 		switch p := &n.Pods[i]; {
 		case p.Terminating:
+			continue
 		case p.Updated:
 			s.updated = p
 		default:
 			s.outdated = p
 		}
 	}
-	s.digest, s.down = DigestOf(n.Name), Outage(n.Object)
-	s.chosen, s.held = inSet(a.Record.Chosen, s.digest), s.hasGateLabel()
+	s.digest = DigestOf(n.Name)
+	s.down = Outage(n.Object)
+	s.chosen = inSet(a.Record.Chosen, s.digest)
+	s.held = s.hasGateLabel()
 	s.requested = s.held && s.outdated != nil && a.IsRequested(s.outdated.Object)
 
 	s.hasTurn = s.stagesAllow() && !s.lostPodUnrecorded()
 	s.reached = s.isReached()
 
-	s.oldBroken, s.newBroken = s.isBroken(s.outdated) || s.oldPodFlaps(), s.isBroken(s.updated)
-	s.sick, s.overdue, s.pull = s.isSick(), s.whyOverdue(), s.findPullProblem()
+	s.oldBroken = s.isBroken(s.outdated) || s.oldPodFlaps()
+	s.newBroken = s.isBroken(s.updated)
+	s.sick = s.isSick()
+	s.overdue = s.whyOverdue()
+	s.pull = s.findPullProblem()
 }
 
 // needsVerdict reports whether Rules.Analysis applies to a pod of the node.
@@ -82,19 +88,29 @@ func (s *observed) hasVerdict(label string) bool {
 // a pod only once it is in Record.PodRemoved, because the pace can forbid that.
 func (s *observed) lostPodUnrecorded() bool {
 	removed := s.attempt.Record.PodRemoved
-	return s.Role == OnlyStable && len(s.Pods) == 0 && len(removed) < maxListed && !inSet(removed, s.digest)
+	switch {
+	case s.Role != OnlyStable || len(s.Pods) > 0:
+		return false
+	case len(removed) >= maxListed: // a full list stands for all such nodes
+		return false
+	}
+	return !inSet(removed, s.digest)
 }
 
 // stagesAllow reports whether the node belongs to the open stage or a passed one, or cannot wait for them.
 func (s *observed) stagesAllow() bool {
 	a := s.attempt
-	if s.stage == nil || slices.ContainsFunc(a.Rules.Stages[:a.Record.Passed+1], s.belongsTo) {
+	switch {
+	case s.stage == nil:
+		return true
+	case slices.ContainsFunc(a.Rules.Stages[:a.Record.Passed+1], s.belongsTo):
+		return true
+	case s.lacksFirstPod() && s.held: // its gate waits for a working pod, and the stable template gives it none
+		return true
+	case s.Missing && inSet(a.Record.Early, s.digest): // the stable template would bring back the broken pod
 		return true
 	}
-	if s.lacksFirstPod() && s.held { // its gate waits for a working pod, and the stable template gives it none
-		return true
-	}
-	return s.Missing && inSet(a.Record.Early, s.digest) || s.endsRepair() // the stable template did not work there
+	return s.endsRepair()
 }
 
 func (s *observed) belongsTo(stage *Stage) bool {
@@ -104,21 +120,55 @@ func (s *observed) belongsTo(stage *Stage) bool {
 	return s.exists() && stage.Selector.Matches(labels.Set(s.Object.Labels))
 }
 
+func (s *observed) isInOpenStage() bool { return s.stage != nil && s.belongsTo(s.stage) }
+
 // endsRepair reports whether the node needs the current template, because a repair would delete a stable pod again.
 func (s *observed) endsRepair() bool { return s.Missing && s.downBefore() && !s.unreachable() }
 
-// isReached reports whether the attempt can be the cause of a problem on the node. It ignores taints,
-// because a node gets them when a new pod takes it down.
+// isReached reports whether the attempt can be the cause of a problem on the node. Such a node counts for every limit.
 func (s *observed) isReached() bool {
 	switch {
-	case s.terms.Exempt, s.downBefore(), s.waitsToBeAdded(), !s.chosen && (s.downUntouched() || s.downBeforeItsPodRan()):
+	case s.terms.Exempt: // the policy has taken the node out of all limits
 		return false
-	case s.updated != nil:
-		return s.onTrial || !UpdatedAt(s.updated.Object).Before(s.attempt.Record.Started)
-	case s.outdated != nil:
+	case s.downBefore(): // for example for maintenance
+		return false
+	case s.waitsToBeAdded(): // the node has no pod on purpose
+		return false
+	case s.wentDownByItself():
+		return false
+	case s.updated != nil: // even with a taint, because a node gets one when the new pod takes it down
+		return !s.hasPodFromBeforeAttempt()
+	case s.outdated != nil: // the update has changed nothing yet
 		return false
 	}
-	return s.Eligible || s.chosen || s.isDown() && len(s.Pods) > 0
+	return s.isBetweenPods()
+}
+
+// wentDownByItself reports whether the node went down before the attempt could have any effect there.
+func (s *observed) wentDownByItself() bool {
+	if s.chosen {
+		// A stage can choose a node that a bad network plugin has taken down, to test the fix there. If the node stays down,
+		// that must count. Otherwise the stage would drop its member, and try the next node.
+		return false
+	}
+	return s.downUntouched() || s.downBeforeItsPodRan()
+}
+
+// hasPodFromBeforeAttempt reports whether the updated pod is no work of this attempt. In an undo, most nodes have simply kept
+// their stable pod. A revision on trial answers for all its pods, also for those of its earlier attempts.
+func (s *observed) hasPodFromBeforeAttempt() bool {
+	return !s.onTrial && UpdatedAt(s.updated.Object).Before(s.attempt.Record.Started)
+}
+
+// isBetweenPods reports whether the update can have taken the daemon from a node that has at most terminating pods.
+func (s *observed) isBetweenPods() bool {
+	switch {
+	case s.Eligible: // the new pod is still to come
+		return true
+	case s.chosen: // a member that is tainted after the delete must not free its place for the next node
+		return true
+	}
+	return s.isDown() && len(s.Pods) > 0 // the delete itself can have taken the node down, which taints it
 }
 
 // exists is false for a removed node whose pods are left.
@@ -134,9 +184,16 @@ func (s *observed) downSince() time.Time { return s.down.LastTransitionTime.Time
 func (s *observed) works() bool { return s.exists() && !s.isDown() }
 
 // unreachable reports whether the kubelet does not answer, so that a delete would not finish.
-func (s *observed) unreachable() bool {
-	return s.isDown() && s.down.Status != corev1.ConditionFalse
+func (s *observed) unreachable() bool { return s.isDown() && !s.reportsNotReady() }
+
+// reportsNotReady reports whether the kubelet itself says that the node is down, as it does when the network plugin fails.
+// An unreachable node is no sign of that, and the status of its pods is stale.
+func (s *observed) reportsNotReady() bool {
+	return s.isDown() && s.down.Status == corev1.ConditionFalse
 }
+
+// canGetPod reports whether a missing pod would be created on the node.
+func (s *observed) canGetPod() bool { return s.Eligible && !s.ShuttingDown }
 
 // downBefore reports whether the node has been down since before the attempt.
 func (s *observed) downBefore() bool {
@@ -145,15 +202,30 @@ func (s *observed) downBefore() bool {
 
 // downUntouched reports whether the node went down with its outdated pod, before an update changed anything there.
 func (s *observed) downUntouched() bool {
-	return s.isDown() && slices.ContainsFunc(s.Pods, func(p Pod) bool { return !p.Updated }) &&
-		!slices.ContainsFunc(s.Pods, func(p Pod) bool { return p.ChangedBy(s.downSince()) })
+	if !s.isDown() {
+		return false
+	}
+	hasOldPod := slices.ContainsFunc(s.Pods, func(p Pod) bool { return !p.Updated }) // without one, nothing shows what came first
+	wasChanged := slices.ContainsFunc(s.Pods, func(p Pod) bool { return p.ChangedBy(s.downSince()) })
+	return hasOldPod && !wasChanged
 }
 
-// downBeforeItsPodRan reports whether the node is down or removed, and got an updated pod before its turn that never ran. That happens
-// in a shutdown, in which the kubelet ends the outdated pod. Without a record, each stage seems to have opened just now.
+// downBeforeItsPodRan reports whether the node is down or removed, and got an updated pod before its turn that never ran.
+// That happens in a shutdown: the kubelet ends the outdated pod, and its replacement has the new template.
 func (s *observed) downBeforeItsPodRan() bool {
-	r, p := &s.attempt.Record, s.updated
-	return !s.works() && p != nil && !r.Started.IsZero() && !hasRun(p.Object) && (!s.hasTurn || UpdatedAt(p.Object).Before(r.Opened))
+	r := &s.attempt.Record
+	switch {
+	case s.works() || s.updated == nil:
+		return false
+	case r.Started.IsZero(): // without a record, the stage seems to have opened just now, and every pod would look early
+		return false
+	case hasRun(s.updated.Object): // the pod can have taken the node down
+		return false
+	case !s.hasTurn:
+		return true
+	}
+	// A pod that the node got in its turn counts, because it can cut off the node before the kubelet reports its start.
+	return UpdatedAt(s.updated.Object).Before(r.Opened)
 }
 
 // readyChanged returns when the node last went down or became ready. The time is zero without a Ready condition.
@@ -172,6 +244,12 @@ func (s *observed) joinedInAttempt() bool {
 // isUntouched reports whether the node has an outdated pod and no updated one.
 func (s *observed) isUntouched() bool { return s.outdated != nil && s.updated == nil }
 
+// worksUntouched reports whether the node is ready and untouched, whatever its pod does.
+func (s *observed) worksUntouched() bool { return s.works() && s.isUntouched() }
+
+// worksWithNewPod reports whether the node is ready and has an updated pod, whatever that pod does.
+func (s *observed) worksWithNewPod() bool { return s.works() && s.updated != nil }
+
 // lacksFirstPod reports whether the node needs a pod, and only the current template selects it.
 func (s *observed) lacksFirstPod() bool { return s.Missing && s.Role == OnlyCurrent }
 
@@ -181,10 +259,17 @@ func (s *observed) waitsToBeAdded() bool { return s.lacksFirstPod() && !s.hasTur
 // isVacated reports whether the update has taken the pod from a node that only the stable template selects.
 func (s *observed) isVacated() bool { return s.Role == OnlyStable && s.hasTurn && len(s.Pods) == 0 }
 
-// hasSucceeded reports whether the node is as the current template wants it. A template that selects no node at all never succeeds.
+// hasSucceeded reports whether the node is as the current template wants it.
 func (s *observed) hasSucceeded() bool {
-	runs := s.works() && s.outdated == nil && pairOf(s.Pods).updated.available()
-	return runs && !s.hasVerdict(FailedLabel) && !s.held || s.isVacated() && s.desired > 0
+	switch {
+	case s.isVacated(): // a template that selects no node at all must not succeed, because that can be a typo
+		return s.desired > 0
+	case !s.works(), s.outdated != nil, s.hasVerdict(FailedLabel):
+		return false
+	case s.held: // the gate has yet to check the new pod
+		return false
+	}
+	return pairOf(s.Pods).updated.available()
 }
 
 func (s *observed) hasStableHash(p *Pod) bool {
@@ -195,14 +280,24 @@ func (p *Pod) hash() string { return p.Object.Labels[appsv1.ControllerRevisionHa
 
 func (s *observed) tolerates() bool { return s.attempt.Rules.Tolerate != nil }
 
+// countsFailures reports whether a rule counts failing nodes. Otherwise it does not matter what has caused a failure.
+func (s *observed) countsFailures() bool { return s.tolerates() || s.attempt.Rules.MaxFailed != nil }
+
 func (s *observed) deadline() time.Duration { return s.attempt.Rules.deadline() }
 
-// hasCome reports whether a time is not in the future. Otherwise it notes that the node must be evaluated again then.
+// hasCome reports whether a time is not in the future. If it is, the answer changes then, so the node gets a timer.
 // Rules for one node never compare with now in another way.
 func (s *observed) hasCome(t time.Time) bool {
+	s.recheckAt(t)
+	return !t.After(s.now)
+}
+
+// isWithinDeadline reports whether an event is less than a deadline ago.
+func (s *observed) isWithinDeadline(event time.Time) bool { return !s.hasCome(event.Add(s.deadline())) }
+
+// recheckAt sets a timer at which the node is evaluated again. It ignores a time that has come.
+func (s *observed) recheckAt(t time.Time) {
 	if t.After(s.now) {
 		s.recheck = kube.Earlier(s.recheck, t)
-		return false
 	}
-	return true
 }

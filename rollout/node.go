@@ -62,6 +62,9 @@ type Pod struct {
 // available reports whether there is a pod and it is available.
 func (p *Pod) available() bool { return p != nil && p.Health == Available }
 
+// ready reports whether there is a pod and it is ready. An available pod is ready too.
+func (p *Pod) ready() bool { return p != nil && p.Health != NotReady }
+
 // SurgeFit says whether two pods of the DaemonSet can run on a node at the same time. They cannot if
 // both need the same host port, for example.
 type SurgeFit uint8
