@@ -30,7 +30,7 @@ func (r *Rules) notesWith(o *Rules) Notes {
 	}
 	const twice = "is set twice with different values; keep one"
 	switch {
-	case n.Warning != nil:
+	case n.Warning != nil: // the first one stays
 	case clash(r.MaxFailed, o.MaxFailed):
 		n.Warning = &FieldError{"maxFailed", errors.New(twice)}
 	case clash(r.Tolerate, o.Tolerate):
@@ -107,14 +107,18 @@ func (r *Rules) validateGate() error {
 func (r *Rules) Warning(pace Pace) error {
 	const noStage = "has no effect without canary, steps or waves"
 	switch {
-	case r.Notes.Warning != nil || len(r.Stages) > 0:
+	case r.Notes.Warning != nil:
+		return r.Notes.Warning
+	case len(r.Stages) > 0:
+		return nil
 	case r.Analysis:
 		return &FieldError{"analysis", errors.New(noStage)}
-	case pace.Canary > 0 || pace.InOrder:
+	case pace.Canary > 0 || pace.InOrder: // a bake time and an approval also work with such an order
+		return nil
 	case r.Notes.Bakes:
 		return &FieldError{"bakeTime", errors.New(noStage)}
 	case r.Approval != nil:
 		return &FieldError{"approval", errors.New(noStage)}
 	}
-	return r.Notes.Warning
+	return nil
 }

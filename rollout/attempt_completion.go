@@ -1,10 +1,6 @@
 package rollout
 
-import (
-	"cmp"
-
-	corev1 "k8s.io/api/core/v1"
-)
+import "cmp"
 
 // completion says how far the update is on a node.
 type completion uint8
@@ -23,22 +19,30 @@ func (c completion) isIncomplete() bool { return c == nodeIncomplete || c == nod
 func (c completion) isComplete() bool   { return c == nodeIgnored || c == nodeUpdated }
 
 // completion answers how far the update is on the node. The first rule that applies decides.
-func (s *weighed) completion() completion { //nolint:cyclop // one list of rules
+func (s *weighed) completion() completion {
 	switch complete := s.hasSucceeded() && !s.evidence.isExcuse(); {
 	case complete && s.updated != nil:
 		return nodeUpdated
 	case complete: // only the stable template selects the node
 		return nodeIgnored
-	case s.part == noPart && (s.isCounted() || s.evidence.isExcuse() && s.exists() || s.isSickAndWaits()):
+	case s.part == noPart && s.isWorthNaming():
 		return nodeLeftOut
 	case s.part == noPart:
 		return nodeIgnored
 	case s.comesOrGoes() != "":
 		return nodeLeftOut
-	case s.isSickAndWaits() && !s.evidence.isAboutPull():
+	case s.isSickAndWaits() && !s.evidence.isAboutPull(): // a failed pull needs help instead
 		return nodeSickIncomplete
 	}
 	return nodeIncomplete
+}
+
+// isWorthNaming reports whether the user would miss the updated pod on a node that takes no part in the update.
+func (s *weighed) isWorthNaming() bool {
+	if !s.exists() {
+		return false
+	}
+	return s.isCounted() || s.evidence.isExcuse() || s.isSickAndWaits()
 }
 
 // part says whether a node takes part in the update.
@@ -50,54 +54,77 @@ const (
 	reachedPart             // the node is reached and not exempt, so it counts for every limit until it is complete
 )
 
-// findPart returns the part of the node. A held node takes part, because it can keep all others from getting a request.
+// findPart returns the part of the node.
 func (s *weighed) findPart() part {
 	switch {
 	case s.isExempt():
 		return noPart
 	case s.reached:
 		return reachedPart
-	case s.held || s.Eligible && s.skipped == "":
+	case s.held: // the node can keep all others from getting a request
+		return laterPart
+	case s.Eligible && s.skipped == "":
 		return laterPart
 	}
 	return noPart
 }
 
-// isExempt reports whether the policy or Rules.Tolerate frees the node from the budget. A held node stays in the budget, because
-// its gate can have drained it.
+// isExempt reports whether the policy or Rules.Tolerate frees the node from the budget.
 func (s *weighed) isExempt() bool {
-	return s.terms.Exempt || s.tolerates() && s.evidence.isExcuse() && !s.held
+	switch {
+	case s.terms.Exempt:
+		return true
+	case s.held: // its gate can have drained the node
+		return false
+	}
+	return s.tolerates() && s.evidence.isExcuse()
 }
 
+// whySkipped returns why Rules.SkipDown or Rules.SkipIneligible leaves out the node; empty if neither does.
 func (s *observed) whySkipped() Reason {
 	switch rules := &s.attempt.Rules; {
-	case s.reached || !s.exists() || !s.Eligible && len(s.Pods) == 0:
+	case s.reached: // the update can have taken the node down
+		return ""
+	case !s.exists(), !s.Eligible && len(s.Pods) == 0: // there is nothing to skip
+		return ""
 	case rules.SkipIneligible && !s.Eligible:
 		return Misscheduled
-	case rules.SkipDown && s.isDown() && !s.held: // a gate can restart the node
+	case s.held: // a gate can restart the node
+		return ""
+	case rules.SkipDown && s.isDown():
 		return NodeDown
 	}
 	return ""
 }
 
-// isCounted reports whether the node counts for the majority that makes a revision stable. A node that is down without a pod
-// counts too, unless it is still joining the cluster.
+// isCounted reports whether the node counts for the majority that makes a revision stable.
 func (s *observed) isCounted() bool {
-	if !s.exists() || s.Role == OnlyStable {
+	switch {
+	case !s.exists() || s.Role == OnlyStable:
+		return false
+	case s.Eligible || len(s.Pods) > 0:
+		return true
+	case s.joinedInStage(): // a new node is NotReady at first
 		return false
 	}
-	return s.Eligible || len(s.Pods) > 0 || s.isDown() && !s.joinedInStage()
+	return s.isDown() // the release can have taken the node down, whose taint now keeps pods away
 }
 
 // comesOrGoes returns why the end of the update need not wait for the node; empty if it must. In a large cluster, some node is
 // always joining or leaving.
 func (s *weighed) comesOrGoes() Reason {
-	switch p := s.updated; {
-	case !s.tolerates() || !s.attempt.isStable() || s.outdated != nil || s.held || s.evidence.isAgainst():
+	switch {
+	case !s.tolerates() || !s.attempt.isStable():
+		return ""
+	case s.outdated != nil, s.held: // the update still has work to do there
+		return ""
+	case s.evidence.isAgainst():
+		return ""
 	case !s.exists():
 		return NodeRemoved
-	case p != nil && p.Health == NotReady && s.hasCome(s.startsBy(p)):
-	case s.joinedInAttempt() && !s.hasCome(s.Object.CreationTimestamp.Add(s.deadline())):
+	case s.updated != nil && !s.updated.ready() && s.hasCome(s.startsBy(s.updated)): // the pod is not merely starting
+		return ""
+	case s.joinedInAttempt() && s.isWithinDeadline(s.Object.CreationTimestamp.Time):
 		return NodeNew
 	}
 	return ""
@@ -105,15 +132,26 @@ func (s *weighed) comesOrGoes() Reason {
 
 // needsHelp reports whether the update waits for a node that will not become complete by itself.
 func (s *weighed) needsHelp(c completion) bool {
-	return s.keepsFailingPod() || s.isOverdue() || s.evidence.isAboutPull() ||
-		c.isIncomplete() && (s.isDown() || !s.Eligible || s.hangs())
+	switch {
+	case s.keepsFailingPod(), s.isOverdue(), s.evidence.isAboutPull():
+		return true
+	case !c.isIncomplete():
+		return false
+	}
+	return s.isDown() || !s.Eligible || s.hangs()
 }
 
-// keepsFailingPod reports whether the update fails on the node, and its pod has not ended. A controller replaces an ended pod again
-// and again, and the account would change each time.
+// keepsFailingPod reports whether the update fails on the node, whatever the cause, and its pod has not ended.
 func (s *weighed) keepsFailingPod() bool {
-	fails := s.evidence.isAgainst() || (s.newBroken || s.evidence.isExcuse()) && s.part != noPart
-	return fails && (s.updated == nil || s.updated.Object.Status.Phase != corev1.PodFailed)
+	switch {
+	case s.updated != nil && hasEnded(s.updated.Object): // the controller replaces it again and again, and the account would change each time
+		return false
+	case s.evidence.isAgainst():
+		return true
+	case s.part == noPart:
+		return false
+	}
+	return s.newBroken || s.evidence.isExcuse()
 }
 
 // reasonToReport returns the reason with which the account and the record name the node.

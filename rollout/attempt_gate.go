@@ -40,8 +40,13 @@ func (a *Attempt) IsRequested(pod *corev1.Pod) bool {
 }
 
 func (a *Attempt) hasToken(o *metav1.ObjectMeta, label string) bool {
-	return a.Rules.Method.Gate != "" && len(a.Record.Failed) == 0 && !a.isRejected() &&
-		o.Labels[label] != "" && strings.HasPrefix(o.Labels[label], a.tokenPrefix())
+	switch {
+	case a.Rules.Method.Gate == "" || o.Labels[label] == "":
+		return false
+	case len(a.Record.Failed) > 0, a.isRejected(): // no node may be drained for a release that has stopped
+		return false
+	}
+	return strings.HasPrefix(o.Labels[label], a.tokenPrefix())
 }
 
 // hasGateLabel reports whether the node has the label of the gate, or one of its pods has a request. The request need not apply.
@@ -61,14 +66,28 @@ func (s *observed) isGateOpen() bool {
 
 // lacksPodBehindGate reports whether a prepared node waits for its new pod. Even in a pause, it must not get the stable template.
 func (s *observed) lacksPodBehindGate() bool {
-	return s.Missing && s.Role != OnlyStable && s.held && s.hasTurn && s.attempt.hasToken(&s.Object.ObjectMeta, s.attempt.Rules.Method.Gate)
+	switch {
+	case !s.held || !s.Missing:
+		return false
+	case s.Role == OnlyStable, !s.hasTurn: // the node is not to get the new template
+		return false
+	}
+	return s.attempt.hasToken(&s.Object.ObjectMeta, s.attempt.Rules.Method.Gate)
 }
 
 // yieldsGate reports whether a sick node gets its request after the working nodes. Its gate would wait for a working pod for ever.
-// A stage that has chosen the node needs it. The record keeps such a choice after the stages have changed.
 func (s *observed) yieldsGate() bool {
-	needed := s.chosen && s.stage.chooses()
-	return s.tolerates() && s.sick && s.works() && s.attempt.Rules.Method.Gate != "" && s.isUntouched() && !s.held && !needed
+	switch {
+	case !s.sick || s.attempt.Rules.Method.Gate == "":
+		return false
+	case !s.tolerates(): // the node uses the budget anyway
+		return false
+	case s.held: // the gate has begun
+		return false
+	case s.chosen && s.stage.chooses(): // the open stage needs the node; the record keeps a choice after the stages have changed
+		return false
+	}
+	return s.worksUntouched()
 }
 
 // Yields reports whether the request of a prepared node must be withdrawn. The node waits for the budget, and the broken pods that

@@ -101,8 +101,9 @@ func ParseRecord(data []byte) (Record, error) {
 		return Record{}, fmt.Errorf("it is longer than %d MiB", maxRecordBytes>>20)
 	}
 	r, err := decodeRecord(data)
-	if err != nil && len(err.Error()) > 200 { // errors about numbers and times quote the whole value
-		err = fmt.Errorf("%.200s (shortened)", err.Error())
+	const maxErrorLength = 200 // errors about numbers and times quote the whole value
+	if err != nil && len(err.Error()) > maxErrorLength {
+		err = fmt.Errorf("%.*s (shortened)", maxErrorLength, err.Error())
 	}
 	return r, err
 }
@@ -217,7 +218,8 @@ func search(set []Digest, d Digest) bool {
 
 // sameSet reports whether two sorted sets are equal. It skips the comparison if they share their memory.
 func sameSet(a, b []Digest) bool {
-	return len(a) == len(b) && (len(a) == 0 || &a[0] == &b[0] || slices.Equal(a, b))
+	sharesMemory := len(a) > 0 && len(a) == len(b) && &a[0] == &b[0]
+	return sharesMemory || slices.Equal(a, b)
 }
 
 // sameMap is maps.EqualFunc, but faster for empty maps.

@@ -106,6 +106,9 @@ func (r *Rules) and(o *Rules) Rules {
 	}
 }
 
+// trueFirst orders true before false.
+func trueFirst(x, y bool) int { return toInt(y) - toInt(x) }
+
 func (r *Rules) deadline() time.Duration {
 	if r.MaxFailed == nil {
 		return DefaultDeadline

@@ -15,7 +15,8 @@ func (t *Totals) stopIfFailed(a *Attempt) {
 	case t.isCauseUnclear(a):
 		t.pace = t.pace.and(Pace{Partition: AllNodes, Reason: CauseUnclear})
 	case a.Rules.MaxFailed == nil:
-	case !a.onTrial() && t.nodes.failing() >= a.Rules.MaxFailed.Pods:
+		return
+	case !a.onTrial() && t.nodes.failing() >= a.Rules.MaxFailed.Pods: // an undo that fails too must leave the available pods alone
 		t.pace.OnlyRepairs = TooManyFailed
 	case len(a.Record.Failed) > 0:
 		stop := Pace{Partition: AllNodes, Reason: TooManyFailed}
@@ -74,7 +75,7 @@ func (t *Totals) allowOutOfTurn(a *Attempt, q *quotas) {
 		last.nodes = 0
 	}
 	stageWaits := t.needStep(LimitBudget, LimitInPlace, LimitReserved)
-	if stageWaits && t.selected == 0 && t.nodes.count(disruptedNodes) == 0 { // broken pods of later stages can fill the budget for ever
+	if stageWaits && t.isIdle() { // broken pods of later stages can fill the budget for ever
 		early.nodes = 1
 	}
 	for _, b := range t.buckets {
@@ -90,13 +91,16 @@ func (t *Totals) whyBeforeTurn(a *Attempt, start quota) Reason {
 	if stage == nil {
 		return ""
 	}
-	phase, stopped := Reason(t.stagePhase(a)), t.pace.Partition == AllNodes
+	phase := Reason(t.stagePhase(a))
+	stopped := t.pace.Partition == AllNodes
 	switch {
-	case stopped && t.pace.Until.IsZero():
+	case stopped && t.pace.Until.IsZero(): // a pause, a failure or a rejection
 		return t.pace.Reason
-	case phase == NoCanaryNodes || phase == CanariesLost || phase == StillBroken:
+	case phase == NoCanaryNodes, phase == CanariesLost, phase == StillBroken: // a closed window must not hide that the user must act
 		return phase
-	case stopped || stage.chooses() && start.nodes <= 0:
+	case stopped: // a closed window
+		return start.reason
+	case stage.chooses() && start.nodes <= 0: // the partition lets no further node start anyway
 		return start.reason
 	case stage.Canary:
 		return CanaryIncomplete
@@ -104,11 +108,16 @@ func (t *Totals) whyBeforeTurn(a *Attempt, start quota) Reason {
 	return LowerRanksFirst
 }
 
-// workingNodesWait reports whether nodes with an available pod can update before a sick one. They cannot behind a stage that has
-// only sick members.
+// workingNodesWait reports whether nodes with an available pod can update before a sick one.
 func (t *Totals) workingNodesWait() bool {
 	onlySickMembers := t.nodes.members() > 0 && t.nodes.delayingStage()+t.nodes.byStanding[memberBaked] == 0
-	return t.needStep(LimitBudget, LimitReserved) || t.needStep(LimitTurn) && !onlySickMembers
+	switch {
+	case t.needStep(LimitBudget, LimitReserved):
+		return true
+	case onlySickMembers: // the nodes of later stages wait for the sick ones
+		return false
+	}
+	return t.needStep(LimitTurn)
 }
 
 // needStep reports whether some node needs a step with one of the limits.

@@ -5,50 +5,98 @@ package rollout
 // canGoBack reports whether the revision is on trial, and another one is stable. It is false for a first install.
 func (a *Attempt) canGoBack() bool { return a.Record.Stable != "" && a.onTrial() }
 
-// worksOnMostNodes reports whether no working node is outdated or unproven, and most nodes are updated.
-func (a *advance) worksOnMostNodes() bool {
-	nodes := &a.nodes
-	if nodes.count(outdatedNodes)+nodes.count(nodesWithoutResult) > 0 || 2*a.nodes.updated() <= nodes.count(countedNodes) {
-		return false
-	}
-	// A stable revision needs no approval or partition, so a short outage of the waiting nodes would release them.
-	waits := a.attempt.openStage() != nil || a.pace.Partition > 0
-	return !waits || nodes.count(nodesWithNewPod) == nodes.count(countedNodes) || !a.attempt.onTrial()
+// hasPassedTrial reports whether the revision can become stable now.
+func (a *advance) hasPassedTrial() bool {
+	return a.worksOnMostNodes() && !a.hasDoneHarm() && a.trialPhase(a.attempt) == ""
 }
 
-// hasDoneHarm reports whether the update is rejected, has failed, or has added to many broken nodes. The user must then be able to go back.
+// worksOnMostNodes reports whether the pods have shown enough for the revision to become stable.
+func (a *advance) worksOnMostNodes() bool {
+	counted := a.nodes.count(countedNodes)
+	switch {
+	case a.nodes.count(outdatedNodes) > 0, a.nodes.count(nodesWithoutResult) > 0:
+		return false
+	case !isMajority(a.nodes.updated(), counted): // not all, because a large cluster always has nodes that are down
+		return false
+	case !a.attempt.onTrial():
+		return true
+	case a.attempt.openStage() != nil, a.pace.Partition > 0:
+		// A stable revision needs no approval or partition, so a short outage of the waiting nodes would release them.
+		return a.nodes.count(nodesWithNewPod) == counted
+	}
+	return true
+}
+
+func isMajority(part, all int) bool { return part > all-part }
+
+// hasDoneHarm reports whether the user must stay able to go back, although the revision works on most nodes.
 func (a *advance) hasDoneHarm() bool {
-	return a.attempt.isRejected() || a.attempt.canGoBack() && (len(a.next.Failed) > 0 || a.count(inTolerated, stays) > 0 && a.nodes.manyExcused())
+	switch {
+	case a.attempt.isRejected():
+		return true
+	case !a.attempt.canGoBack():
+		return false
+	case len(a.next.Failed) > 0:
+		return true
+	}
+	hasBrokenANode := a.count(inTolerated, stays) > 0 // going back would not help nodes that were sick before
+	return hasBrokenANode && a.nodes.manyExcused()
 }
 
 // trialPhase returns what the revision needs besides working pods; empty if it needs nothing. New nodes get the new template at once,
 // so the pods alone would let a revision pass a stage, a pause or a partition when the old nodes leave.
-func (t *Totals) trialPhase(a *Attempt) Phase { //nolint:cyclop // one list of rules
-	switch r, stage := &a.Record, a.openStage(); {
-	case !a.canGoBack() || !r.HadNodes:
-	case t.pace.Partition > 0 && (t.pace.Reason == Paused || t.pace.Reason == PartitionReached):
-		return Phase(t.pace.Reason)
-	case t.pace.Partition == AllNodes && t.pace.Until.IsZero(): // the policy can be invalid or unknown, and so can its stages
+func (t *Totals) trialPhase(a *Attempt) Phase {
+	switch pace := &t.pace; {
+	case !a.canGoBack(): // a first install has no old revision to keep, and an undo needs no trial
+		return ""
+	case !a.Record.HadNodes: // a DaemonSet without nodes must not keep a pipeline waiting
+		return ""
+	case pace.Partition <= 0:
+		return t.openStageTrialPhase(a)
+	case pace.Reason == Paused, pace.Reason == PartitionReached: // the user has yet to let the release go to all nodes
+		return Phase(pace.Reason)
+	case pace.Partition == AllNodes && pace.Until.IsZero():
+		// The update is stopped without an end, as with an invalid policy, whose stages are unknown. A closed window has
+		// an end, and only says when nodes may start.
 		return Updating
-	case stage == nil, r.NoneWaited && r.Passed > 0:
-	case t.nodes.count(countedNodes) == 0:
-		return stage.phase()
-	case !r.NoneWaited || t.stagePhase(a) != AwaitingApproval:
-		return t.stagePhase(a)
 	}
-	return ""
+	return t.openStageTrialPhase(a)
+}
+
+// openStageTrialPhase returns what the revision still needs from the open stage; empty if it needs nothing.
+func (t *Totals) openStageTrialPhase(a *Attempt) Phase {
+	r, stage := &a.Record, a.openStage()
+	switch {
+	case stage == nil:
+		return ""
+	case r.NoneWaited && r.Passed > 0: // an earlier stage has tested the release, and this one has the last nodes, so it protects none
+		return ""
+	case t.nodes.count(countedNodes) == 0: // all nodes have left; the stage waits for new ones, and NoCanaryNodes would be a false alarm
+		return stage.phase()
+	}
+	phase := t.stagePhase(a)
+	if phase == AwaitingApproval && r.NoneWaited { // as in a cluster of one node, the approval would release no further node
+		return ""
+	}
+	return phase
 }
 
 // awaitsTurn reports whether the node is outside the stages so far, and lacks the new template for that reason.
 func (s *observed) awaitsTurn() bool {
-	return s.isCounted() && !s.hasTurn && s.updated == nil && (s.outdated != nil || !s.joinedInStage())
+	switch {
+	case s.hasTurn, s.updated != nil:
+		return false
+	case s.outdated != nil:
+		return true
+	}
+	return !s.joinedInStage() // a new node merely has no pod yet
 }
 
 // noneWaits reports whether a stage is open, and no node waits for it. Nodes that the stage has yet to choose do not count.
 func (t *Totals) noneWaits(a *Attempt) bool {
 	waiting := t.nodes.count(nodesAwaitingTurn)
 	for p := range t.poolsOf(a) {
-		waiting -= min(p.nodes.count(nodesAwaitingTurn), max(p.size-p.nodes.members(), 0))
+		waiting -= min(p.nodes.count(nodesAwaitingTurn), p.missing())
 	}
 	return a.openStage() != nil && waiting == 0
 }

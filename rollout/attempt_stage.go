@@ -31,18 +31,18 @@ func (s standing) lacksVerdict() bool {
 
 // standing answers where the node stands in the open stage. The first rule that applies decides.
 func (s *weighed) standing(c completion) standing { //nolint:cyclop // one list of rules
-	switch ripe := c == nodeUpdated && !s.terms.Pending; {
-	case s.stage == nil || !s.belongsTo(s.stage):
+	switch baked := s.hasBaked(c); {
+	case !s.isInOpenStage():
 		return notMember
 	case s.evidence == stillSick:
 		return sickMember
 	case s.part == noPart || s.evidence.isExcuse():
 		return notMember
-	case ripe && (!s.needsVerdict() || s.hasVerdict(PassedLabel)):
+	case baked && !s.awaitsVerdict():
 		return memberBaked
-	case ripe && s.isOptional():
+	case baked && s.isOptional():
 		return memberOptionalWithoutVerdict
-	case ripe:
+	case baked:
 		return memberWithoutVerdict
 	case s.isOptional():
 		return memberOptional
@@ -55,10 +55,19 @@ func (s *weighed) standing(c completion) standing { //nolint:cyclop // one list 
 // hasBaked reports whether the node is updated, and needs no more bake time.
 func (s *observed) hasBaked(c completion) bool { return c == nodeUpdated && !s.terms.Pending }
 
-// isOptional reports whether a member joined with the new template, has only lost its pod, or gets its request last.
+func (s *observed) awaitsVerdict() bool { return s.needsVerdict() && !s.hasVerdict(PassedLabel) }
+
+// isOptional reports whether the stage can pass without this member.
 func (s *observed) isOptional() bool {
-	joinedUpdated := !s.stage.chooses() && s.joinedInStage() && s.outdated == nil
-	return joinedUpdated || s.isVacated() || s.yieldsGate()
+	switch {
+	case s.isVacated(): // there is no pod to bake
+		return true
+	case s.yieldsGate(): // the node updates last
+		return true
+	case s.stage.chooses(): // the stage has no more members than it needs
+		return false
+	}
+	return s.joinedInStage() && s.outdated == nil // an autoscaler could keep a wave open for ever
 }
 
 // joinedInStage reports whether the node joined after the stage opened, or is missing, as a new node is in a stale cache.
@@ -71,13 +80,15 @@ func (t *Totals) stagePhase(a *Attempt) Phase {
 	if phase := t.poolsPhase(a); phase != "" {
 		return phase
 	}
-	untested := t.nodes.count(membersWithNewTemplate) == 0 && a.Record.Passed == 0
+	untested := t.nodes.count(membersWithNewTemplate) == 0 && a.Record.Passed == 0 // only a later stage can pass without members
 	switch {
 	case untested && t.nodes.byStanding[sickMember] > 0:
 		return Phase(StillBroken)
 	case untested:
 		return Phase(NoCanaryNodes)
-	case t.nodes.failing() > 0 || len(a.Record.Failed) > 0 || !a.Record.Disturbed.IsZero():
+	case t.nodes.failing() > 0, len(a.Record.Failed) > 0: // also outside the stage, or on a removed node
+		return a.openStage().phase()
+	case a.Record.isDisturbed(): // failures do not show during an outage
 		return a.openStage().phase()
 	}
 	return t.membersPhase(a)
@@ -104,17 +115,26 @@ func (t *Totals) poolsPhase(a *Attempt) (phase Phase) {
 
 // membersPhase is stagePhase for a stage that has all members, while no node fails.
 func (t *Totals) membersPhase(a *Attempt) Phase {
-	// If the stage has only new nodes, one of them must have baked.
-	baked := t.nodes.delayingStage() == 0 && (t.nodes.byStanding[memberBaked] > 0 || t.nodes.count(membersWithNewTemplate) == 0)
-	switch {
-	case !baked && t.nodes.onlyLacksVerdicts():
+	switch done := t.nodes.membersAreDone(); {
+	case !done && t.nodes.onlyLacksVerdicts():
 		return AwaitingAnalysis
-	case !baked:
+	case !done:
 		return a.openStage().phase()
 	case !a.IsApproved(a.Rules.Approval):
 		return AwaitingApproval
 	}
 	return ""
+}
+
+// membersAreDone reports whether the open stage needs no more from its members.
+func (c *counts) membersAreDone() bool {
+	switch {
+	case c.delayingStage() > 0:
+		return false
+	case c.count(membersWithNewTemplate) == 0: // a later wave can be empty
+		return true
+	}
+	return c.byStanding[memberBaked] > 0 // if all members are optional, one of them must still bake
 }
 
 // phase returns the phase of a stage that only needs time.

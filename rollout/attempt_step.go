@@ -56,7 +56,11 @@ func (s *weighed) limitRequested(u *NodeUpdate) {
 // limitBeforeTurn makes a node wait for the open stage; Totals.whyBeforeTurn gives the reason. Only a broken pod can go earlier.
 func (s *weighed) limitBeforeTurn() Limit {
 	switch {
-	case !s.oldBroken || s.unreachable() || s.Missing, s.yieldsGate(): // it would take the place of a node that can get a request
+	case !s.oldBroken, s.Missing:
+		return LimitTurn
+	case s.unreachable(): // the delete would not finish
+		return LimitTurn
+	case s.yieldsGate(): // it would take the place of a node that can get a request
 		return LimitTurn
 	case s.held: // its gate waits for a working pod, and no other node may get a request
 		return LimitPolicy
@@ -74,8 +78,16 @@ func (s *weighed) limitInTurn(u *NodeUpdate) {
 		u.Limit = limitLast
 	case s.repeatsPull():
 		u.Limit = limitPull
-	case u.Limit != LimitPolicy: // the pod is available or missing, so the step keeps its limit
-	case s.oldBroken || s.isExempt() || !s.attempt.Rules.LimitDamage: // only a broken pod has nothing to lose
+	case u.Limit == LimitPolicy && s.attempt.Rules.LimitDamage:
+		s.limitUnavailablePod(u)
+	}
+}
+
+// limitUnavailablePod limits a step that Kubernetes takes at once. Otherwise a short outage would give the release to all nodes.
+func (s *weighed) limitUnavailablePod(u *NodeUpdate) {
+	switch {
+	case s.oldBroken, s.isExempt(): // a broken pod has nothing to lose, and an exempt node needs no budget
+		return
 	case s.isDown(): // the node would not count as reached, so no budget could limit such deletes
 		u.wait(NodeDown)
 	default:
@@ -85,14 +97,18 @@ func (s *weighed) limitInTurn(u *NodeUpdate) {
 
 // needsRepair reports whether the outdated pod is replaced whatever the stage, because it can be the cause of a problem.
 func (s *observed) needsRepair() bool {
-	if !s.attempt.Rules.LimitDamage || s.outdated == nil || s.Missing || s.unreachable() {
+	switch {
+	case !s.attempt.Rules.LimitDamage, s.outdated == nil, s.Missing:
 		return false
+	case s.unreachable(): // the delete would not finish
+		return false
+	case s.onTrial: // the node cannot recover while it has a bad network plugin
+		return s.isDown() && s.oldBroken && !s.expectsRecovery()
+	case !s.outdated.available(): // an undo replaces such pods first
+		return true
 	}
-	if !s.onTrial {
-		// At the end of every update, the previous revision remains on the nodes that are down. It is not suspected.
-		return !s.outdated.available() || s.isDown() && s.outdated.hash() != s.attempt.Record.Previous
-	}
-	return s.isDown() && s.oldBroken && !s.expectsRecovery()
+	// A ready pod can keep its node down too. The previous revision is not suspected, because every update leaves it on such nodes.
+	return s.isDown() && s.outdated.hash() != s.attempt.Record.Previous
 }
 
 // expectsRecovery reports whether a node went down during the attempt with a pod that is known to work.
@@ -103,10 +119,19 @@ func (s *observed) expectsRecovery() bool {
 // finalTerms returns the terms of the policy, with what the rules add.
 func (s *weighed) finalTerms() Terms {
 	t := *s.terms
-	t.Wait, t.Exempt = cmp.Or(t.Wait, s.skipped), s.isExempt() || s.skipped != ""
+	t.Wait = cmp.Or(t.Wait, s.skipped)
+	t.Exempt = s.isExempt() || s.skipped != ""
 	t.UsesBudget = t.UsesBudget || s.held
-	t.Failed = t.Failed || s.attempt.Rules.MaxFailed != nil && s.newBroken && s.updated.Health == NotReady && s.evidence != stillSick
+	t.Failed = t.Failed || s.countsInProgressFailed()
 	return t
+}
+
+// countsInProgressFailed reports whether the functions of the policy see the node as failed, as they would without a record.
+func (s *weighed) countsInProgressFailed() bool {
+	if s.attempt.Rules.MaxFailed == nil || s.evidence == stillSick {
+		return false
+	}
+	return s.newBroken && !s.updated.ready()
 }
 
 // countProgress returns what the node adds to the Progress of the update. If the pods do not tell whether the node is unavailable, it
@@ -115,19 +140,20 @@ func (s *weighed) countProgress(u *NodeUpdate, result *policyResult) (p Progress
 	if result.eligible {
 		p = progressOf(s.Pods, &result.terms)
 	}
-	if s.Missing && s.Role != OnlyStable { // the update has yet to start there
+	switch {
+	case s.Missing && s.Role != OnlyStable: // the update has yet to start there
 		p.Outdated = 1
-	} else if s.requested {
+	case s.requested: // the update has started, although the old pod still runs
 		p.Outdated = 0
 	}
 	switch {
-	case s.isVacated() && s.hasSucceeded():
+	case s.isVacated() && s.hasSucceeded(): // the new template wants no pod there
 		u.UsesBudget, p.Unavailable, p.Complete = false, 0, 1
-	case s.waitsToBeAdded(), s.part == noPart && len(s.Pods) == 0, s.isSickAndWaits():
+	case s.waitsToBeAdded(), s.part == noPart && len(s.Pods) == 0, s.isSickAndWaits(): // the update has taken no daemon there
 		u.UsesBudget, p.Unavailable = false, 0
-	case s.part == reachedPart && !s.hasSucceeded():
+	case s.part == reachedPart && !s.hasSucceeded(): // Kubernetes forgets a node that a surge pod has taken down
 		u.UsesBudget = u.UsesBudget || s.attempt.Rules.LimitDamage
-		if !s.works() {
+		if !s.works() { // the pod can still look ready
 			p.Unavailable, p.Complete, p.Pending = 1, 0, 0
 		}
 	}

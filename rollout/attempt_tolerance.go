@@ -8,75 +8,129 @@ import (
 
 // This file says which failing nodes Rules.Tolerate can leave out, and how many.
 
-// isTolerated reports whether Record.Tolerated excuses the node. An untouched node must stay in the budget, unless its pull has failed.
+// isTolerated reports whether Record.Tolerated excuses the node.
 func (s *observed) isTolerated() bool {
-	return s.tolerates() && (!s.isUntouched() || s.lacksImages()) && inSet(s.attempt.Record.Tolerated, s.digest)
+	switch {
+	case !s.tolerates() || !inSet(s.attempt.Record.Tolerated, s.digest):
+		return false
+	case s.isUntouched(): // once its pull works, the delete of its old pod needs the budget
+		return s.lacksImages()
+	}
+	return true
 }
 
 // isFirstCanary reports whether the node is a canary, and no stage has shown yet that the template works.
 func (s *observed) isFirstCanary() bool {
-	return s.stage != nil && s.stage.Canary && s.attempt.Record.Passed == 0 && s.belongsTo(s.stage)
+	return s.attempt.Record.Passed == 0 && s.isInOpenStage() && s.stage.Canary
 }
 
-// isTolerable reports whether Record.Tolerated can take the node. A verdict always counts. So does the failure of a canary, unless
-// the template has done no harm there, or had baked.
+// isTolerable reports whether the node has a problem of a kind that Record.Tolerated can take.
 func (s *weighed) isTolerable() bool {
 	switch {
-	case !s.tolerates() || s.evidence == failedAnalysis:
+	case !s.tolerates():
 		return false
-	case s.isUntouched():
+	case s.evidence == failedAnalysis: // a verdict is about the release
+		return false
+	case s.isUntouched(): // only a pull can have failed, and it has done no harm
 		return s.hasTolerablePull()
 	case !s.evidence.isAgainst() && !s.isOverdue():
 		return false
+	case s.isFirstCanary(): // the release has worked nowhere yet
+		return s.isReplaceable()
 	}
-	return !s.isFirstCanary() || s.isReplaceable()
+	return true
 }
 
-// isReplaceable reports whether the kubelet names the node as the reason why the updated pod has never run, or a canary went down
-// while it only waited. After the stage, a late loss must count, because it is the first sign of a template that takes nodes down slowly.
+// isReplaceable reports whether the node is so clearly the cause of its failure that even a canary can be left out.
 func (s *observed) isReplaceable() bool {
-	return s.updated != nil && !hasRun(s.updated.Object) && kube.NodeProblem(s.updated.Object) != "" || s.isFirstCanary() && s.wentDownLate()
+	switch {
+	case s.updated == nil:
+		return false
+	case !hasRun(s.updated.Object) && kube.NodeProblem(s.updated.Object) != "": // such as a full disk, which this pod cannot have filled
+		return true
+	case s.isFirstCanary(): // it can wait days for an approval
+		return s.wentDownLate()
+	}
+	return false // after the stage, a late loss is the first sign of a template that takes nodes down slowly
 }
 
 // pointsAtNode reports whether the failure of the node is more likely its own fault than that of the template.
 func (s *observed) pointsAtNode() bool {
-	return s.isUntouched() || s.isReplaceable() || s.works() && s.updated != nil && waitsToStart(s.updated.Object)
+	switch {
+	case s.isUntouched(): // only its pull has failed
+		return true
+	case s.isReplaceable():
+		return true
+	}
+	return s.worksWithNewPod() && waitsToStart(s.updated.Object) // no code of the release has run
 }
 
 // wasWorkingNode reports whether the node is older than the attempt, and was ready when its updated pod failed.
 func (s *observed) wasWorkingNode() bool {
-	return (s.works() || s.crashedBeforeNode(s.updated)) && !s.joinedInAttempt()
+	wasReady := s.works() || s.crashedBeforeNode(s.updated)
+	return wasReady && !s.joinedInAttempt()
 }
 
-// canTolerate reports whether Record.Tolerated can take all tolerable nodes. It takes a canary only as its first entry,
-// and only if another canary is available.
+// canTolerate reports whether Record.Tolerated can take all tolerable nodes. It takes all or none, because more failures than
+// the tolerance point at the release, and then each of them must count.
 func (a *advance) canTolerate() bool {
-	r, added := &a.next, a.nodes.count(tolerableNodes)
-	canaries := a.nodes.members() + a.nodes.spares() - a.nodes.count(sickSpares)
-	if a.nodes.count(tolerableCanaries) > 0 && (len(r.Tolerated)+added > 1 || canaries < 2) {
+	added := a.nodes.count(tolerableNodes)
+	total := len(a.next.Tolerated) + added
+	switch {
+	case added == 0:
+		return false
+	case len(a.next.Failed) > 0: // an update that has stopped must not continue because the tolerance grows
+		return false
+	case total > a.tolerance():
+		return false
+	case a.nodes.count(tolerableCanaries) == 0:
+		return true
+	case total > 1: // a second failure, before the release has worked anywhere, is no chance
 		return false
 	}
-	return added > 0 && len(r.Failed) == 0 && len(r.Tolerated)+added <= a.tolerance()
+	// Another node must test the release. A sick one could not show that it is bad.
+	otherCanaries := a.nodes.members() + a.nodes.spares() - a.nodes.count(sickSpares) - added
+	return otherCanaries > 0
 }
+
+const (
+	// leastBaseDivisor means that a percentage is of at least a fifth of all nodes. New and broken nodes update before the
+	// release works anywhere, and their number depends on the size of the cluster.
+	leastBaseDivisor = 5
+	// manyNodes is the size from which a bad release takes down more than one node, so that tolerating one does not hide it.
+	manyNodes = 20
+)
 
 // tolerance returns how many nodes Rules.Tolerate allows now. An invalid value allows none.
 func (a *advance) tolerance() int {
-	limit, all := a.attempt.Rules.Tolerate, a.nodes.count(countedNodes)
-	// New and broken nodes update early, and their number depends on the size of the cluster.
-	nodes, _ := Scale(limit, 0, max(a.nodes.updated(), all/5, 1))
-	if limit.Type == intstr.String && !a.roundsUp() { // 2% of ten nodes is no node
-		percent, _ := Scale(limit, 0, 100)
-		nodes = min(nodes, min(percent, 100)*all/100)
+	limit := a.attempt.Rules.Tolerate
+	all := a.nodes.count(countedNodes)
+	// A percentage grows with the nodes on which the release works, so that a bad release stops early. Scale rounds up,
+	// and the base is never zero, so that the first bad node can be tolerated.
+	base := max(a.nodes.updated(), all/leastBaseDivisor, 1)
+	nodes, _ := Scale(limit, 0, base)
+	if limit.Type == intstr.String && !a.roundsUp() { // one of ten nodes is far more than the 2% that the user has allowed
+		nodes = min(nodes, percentRoundedDown(limit, all))
 	}
 	return min(nodes, maxListed)
 }
 
-// roundsUp reports whether the failing nodes say little about the release. That is so if each failure points at its node.
-// From 20 nodes, it is also so if they are new or down, because a bad release then breaks more than one.
+func percentRoundedDown(percentage *intstr.IntOrString, nodes int) int {
+	percent, _ := Scale(percentage, 0, 100)
+	return min(percent, 100) * nodes / 100
+}
+
+// roundsUp reports whether the failures say so little about the release that they may exceed the percentage of all nodes.
 func (a *advance) roundsUp() bool {
-	const manyNodes = 20
-	nodes := &a.nodes
-	return nodes.count(tolerableNodes) > 0 && nodes.count(failuresOnWorkingNodes) == 0 && (nodes.count(failuresOfUnknownCause) == 0 || nodes.count(countedNodes) >= manyNodes)
+	switch {
+	case a.nodes.count(tolerableNodes) == 0: // the order of canaries asks about a future failure, which can be a crash
+		return false
+	case a.nodes.count(failuresOfUnknownCause) == 0: // each failure points at its node
+		return true
+	case a.nodes.count(failuresOnWorkingNodes) > 0: // the daemon worked there until the release came
+		return false
+	}
+	return a.nodes.count(countedNodes) >= manyNodes // the nodes are new or down, which happens without a release too
 }
 
 // isExcusedFailure reports whether the update does not work on a sick or tolerated node. The entry is that for Record.Tolerated.

@@ -105,9 +105,19 @@ func (c *counts) members() int       { return sum(c.byStanding[:], standing.isMe
 func (c *counts) delayingStage() int { return sum(c.byStanding[:], standing.delaysStage) }
 func (c *counts) spares() int        { return sum(c.byCandidacy[:], candidacy.isSpare) }
 
+// A few broken nodes are normal in any cluster: a tenth, or two in a small one.
+const (
+	nodesPerExcused = 10
+	fewExcused      = 2
+)
+
 // manyExcused reports whether so many nodes are sick or tolerated that the daemon is the cause, and not the nodes.
 func (c *counts) manyExcused() bool {
-	return c.count(excusedFailures) > min(max(2, c.count(countedNodes)/10), c.updated())
+	excused := c.count(excusedFailures)
+	if excused > c.updated() { // the daemon fails on more nodes than it works on
+		return true
+	}
+	return excused > max(fewExcused, c.count(countedNodes)/nodesPerExcused)
 }
 
 // onlyBakes reports whether a member bakes, and the open stage needs nothing but time and verdicts.
