@@ -17,7 +17,7 @@ type leftovers struct {
 	requests podsByName // pods of the DaemonSet with rollout.RequestLabel
 }
 
-// addPull reports whether the pod is a pull pod of the DaemonSet.
+// addPull adds the pod if it is a pull pod of the DaemonSet, and reports whether it is.
 func (c *cluster) addPull(obj *corev1.Pod) bool {
 	if ds, ok := PullFor(obj); !ok || ds != c.ds.ref {
 		return false
@@ -40,15 +40,23 @@ func (c *cluster) removeLeftover(obj *corev1.Pod) {
 	c.leftovers.requests.remove(obj)
 }
 
-// planLeftovers withdraws the requests and deletes the pull pods that no update needs. It changes nothing while the policy is
-// invalid, or while another program steers.
-func (c *cluster) planLeftovers(plan *Plan, keepsRequest, keepsPull func(*corev1.Pod) bool) {
-	requests, pulls := c.leftovers.requests, c.leftovers.pulls
-	if len(requests)+len(pulls) == 0 || c.problem.Reason != "" {
-		return
+// canCleanUp reports whether this program knows which requests and pull pods the update still needs.
+func (c *cluster) canCleanUp() bool {
+	switch {
+	case c.problem.Reason != "": // the update can need them again once its policy or record is corrected
+		return false
+	case c.ds.onDelete: // another program can steer the DaemonSet, and then owns them
+		_, hasPolicy := c.ds.obj.Annotations[policy.Annotation]
+		return !hasPolicy && !steeringReports(c.ds.obj)
 	}
-	if _, hasPolicy := c.ds.obj.Annotations[policy.Annotation]; c.ds.onDelete && (hasPolicy || steeringReports(c.ds.obj)) {
-		return
+	return true
+}
+
+// planLeftovers withdraws the requests and deletes the pull pods that no update needs. It returns the pull pods that keepsPull has kept.
+func (c *cluster) planLeftovers(plan *Plan, keepsRequest, keepsPull func(*corev1.Pod) bool) (keptPulls []*corev1.Pod) {
+	requests, pulls := c.leftovers.requests, c.leftovers.pulls
+	if len(requests)+len(pulls) == 0 || !c.canCleanUp() {
+		return nil
 	}
 	for _, name := range slices.Sorted(maps.Keys(requests)) {
 		if !keepsRequest(requests[name]) {
@@ -56,18 +64,27 @@ func (c *cluster) planLeftovers(plan *Plan, keepsRequest, keepsPull func(*corev1
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(pulls)) {
-		if !keepsPull(pulls[name]) {
-			c.planPullDelete(plan, pulls[name])
+		if pull := pulls[name]; keepsPull(pull) {
+			keptPulls = append(keptPulls, pull)
+		} else {
+			c.planPullDelete(plan, pull)
 		}
 	}
+	return keptPulls
 }
 
 func keepNone(*corev1.Pod) bool { return false }
 
 func (c *cluster) planWithdrawal(plan *Plan, pod *corev1.Pod) {
-	if pod.DeletionTimestamp == nil && len(plan.Requests) < c.options.burst() && !plan.writesPod(pod.Name) {
-		plan.Requests = append(plan.Requests, GateRequest{Node: pod.Spec.NodeName, Pod: refTo(&pod.ObjectMeta), Patch: method.Withdrawal(pod)})
+	switch {
+	case pod.DeletionTimestamp != nil: // the request ends with its pod
+		return
+	case len(plan.Requests) >= c.options.burst():
+		return
+	case plan.writesPod(pod.Name): // as when the next release replaces the request, or deletes the pod
+		return
 	}
+	plan.Requests = append(plan.Requests, GateRequest{Node: pod.Spec.NodeName, Pod: refTo(&pod.ObjectMeta), Patch: method.Withdrawal(pod)})
 }
 
 func (c *cluster) planPullDelete(plan *Plan, pull *corev1.Pod) {

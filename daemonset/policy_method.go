@@ -13,19 +13,22 @@ import (
 
 // checkMethod returns why the method cannot work for this DaemonSet.
 func (ds *daemonSet) checkMethod(m rollout.Method) error {
+	if m == (rollout.Method{}) {
+		return nil
+	}
 	field := "gate"
 	if m.InPlace {
 		field = "inPlace"
 	} else if m.PrePull {
 		field = "prePull"
 	}
+	createsPullPods := m.InPlace || m.PrePull
 	switch {
-	case m == rollout.Method{}:
 	case ds.surge:
 		return errors.New(field + ": does not work with maxSurge; remove the field, or set maxSurge to 0")
 	case m.Gate != "" && method.SelectsBy(&ds.obj.Spec.Template.Spec, m.Gate):
 		return errors.New("gate: must not be a key of the nodeSelector or the node affinity, because its value changes")
-	case field != "gate" && ds.selector.Matches(labels.Set{PullLabel: string(ds.ref.UID)}):
+	case createsPullPods && ds.selector.Matches(labels.Set{PullLabel: string(ds.ref.UID)}):
 		return fmt.Errorf("%s: does not work with this spec.selector, which would match the pull pods", field)
 	}
 	return nil
@@ -37,8 +40,7 @@ func (a *attempt) methodOf(n *node, pod *rollout.Pod) *NodeMethod {
 	if m == (rollout.Method{}) || pod.Object == nil || n.obj == nil {
 		return nil
 	}
-	result := &NodeMethod{Method: rollout.Method{Gate: m.Gate}}
-	result.PrePull = a.canPull(pod.Object) && n.decision.ShouldRun() && a.waitsForPull(n, pod) && method.NeedsImages(a.specFor(n), pod.Object)
+	result := &NodeMethod{Method: rollout.Method{Gate: m.Gate, PrePull: a.needsPull(n, pod)}}
 	if m.InPlace {
 		result.Reason = a.whyReplace(n, pod)
 		result.InPlace = result.Reason == ""
@@ -50,16 +52,17 @@ func (a *attempt) methodOf(n *node, pod *rollout.Pod) *NodeMethod {
 // reports whether the outdated pod is patched or deleted.
 func (a *attempt) planOutdated(plan *Plan, n *node, u *rollout.NodeUpdate) bool {
 	pod := u.Pod.Object
-	m, requested := a.methodOf(n, &u.Pod), a.state.IsRequested(pod)
-	switch {
+	switch m := a.methodOf(n, &u.Pod); {
 	case m == nil:
+		kubernetes{a.cluster}.replacePod(plan, n, u)
+		return true
 	case len(plan.Pulls)+len(plan.Requests)+len(plan.Updates) == a.options.burst():
 		n.setReason(BurstExceeded)
 		return false
 	case m.PrePull && !a.hasPulled(pod):
 		a.planPull(plan, n, pod)
 		return false
-	case m.Gate != "" && !requested:
+	case m.Gate != "" && !a.state.IsRequested(pod): // after the request, package rollout lets the node wait until its gate opens
 		a.planRequest(plan, n, u)
 		return false
 	case m.InPlace:
@@ -77,7 +80,8 @@ func (a *attempt) planRequest(plan *Plan, n *node, u *rollout.NodeUpdate) {
 		n.setReason(BudgetExhausted)
 		return
 	}
-	pod, token := u.Pod.Object, a.state.Token(u.Pod.Object)
+	pod := u.Pod.Object
+	token := a.state.Token(pod)
 	if a.hasPulled(pod) {
 		token += pulledSuffix
 	}
@@ -86,7 +90,15 @@ func (a *attempt) planRequest(plan *Plan, n *node, u *rollout.NodeUpdate) {
 	n.setReason(GateClosed)
 }
 
+// keepsRequest reports whether the request on a pod stays. Otherwise the plan withdraws it.
 func (a *attempt) keepsRequest(pod *corev1.Pod) bool {
-	n := a.index[pod.Spec.NodeName]
-	return !a.newPod(pod).updated && a.state.IsRequested(pod) && (n == nil || !a.totals.update.Yields(&n.outcome.update))
+	switch n := a.index[pod.Spec.NodeName]; {
+	case a.newPod(pod).updated:
+		return false
+	case !a.state.IsRequested(pod): // another attempt has begun, the update has stopped, or the gate was removed
+		return false
+	case n != nil && a.totals.update.Yields(&n.outcome.update): // broken pods on other nodes fill the budget, and must go first
+		return false
+	}
+	return true
 }

@@ -11,7 +11,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset/internal/method"
-	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/internal/pulls"
 	"github.com/daemonplan/daemonplan/rollout"
 )
@@ -31,16 +30,35 @@ func (a *attempt) skipsPulls() bool { return a.options.Steer && len(a.unknownFie
 
 // canPull reports whether an outdated pod has a pull pod, or can get one.
 func (a *attempt) canPull(outdated *corev1.Pod) bool {
-	return a.prePulls() && (a.pullOf(outdated) != nil || !a.skipsPulls())
+	if !a.prePulls() {
+		return false
+	}
+	return a.pullOf(outdated) != nil || !a.skipsPulls()
 }
 
-// undoes is false for the nodes that are left after an update has made its revision stable.
+// needsPull reports whether the update of an outdated pod includes a pull. That pull can be done already.
+func (a *attempt) needsPull(n *node, pod *rollout.Pod) bool {
+	switch {
+	case !a.canPull(pod.Object):
+		return false
+	case !n.decision.ShouldRun(): // the node gets no new pod
+		return false
+	case !a.waitsForPull(n, pod):
+		return false
+	}
+	return method.NeedsImages(a.specFor(n), pod.Object) // a restart, for example, brings no new image
+}
+
+// undoes reports whether the update is an undo. It is false for the nodes that are left after an update with pulls has made its
+// revision stable.
 func (a *attempt) undoes() bool { return !a.onTrial() && !a.state.Record.Promoted }
 
 // pullName returns the name of the pull pod for an outdated pod.
 func (a *attempt) pullName(outdated *corev1.Pod) string {
+	const maxPrefix, hashBytes = 40, 6 // the name then stays within the 63 characters of a host name
+	prefix := strings.TrimRight(fmt.Sprintf("%.*s", maxPrefix, a.ds.ref.Name), ".-")
 	sum := sha256.Sum256([]byte(outdated.Name + " " + string(outdated.UID) + " " + a.revision.Hash))
-	return fmt.Sprintf("%s-pull-%x", strings.TrimRight(fmt.Sprintf("%.40s", a.ds.ref.Name), ".-"), sum[:6])
+	return fmt.Sprintf("%s-pull-%x", prefix, sum[:hashBytes])
 }
 
 // pullOf returns the pull pod for an outdated pod; nil if there is none.
@@ -56,34 +74,47 @@ func (a *attempt) specFor(n *node) *corev1.PodSpec {
 }
 
 // pullOn returns the pull pod for an outdated pod of a node. The node and the result can be nil.
-func (a *attempt) pullOn(n *node) (pull *corev1.Pod) {
-	for i := 0; n != nil && pull == nil && i < len(n.pods); i++ {
-		if n.pods[i].outdated() {
-			pull = a.pullOf(n.pods[i].obj)
+func (a *attempt) pullOn(n *node) *corev1.Pod {
+	if n == nil {
+		return nil
+	}
+	for i := range n.pods {
+		if !n.pods[i].outdated() {
+			continue
+		}
+		if pull := a.pullOf(n.pods[i].obj); pull != nil {
+			return pull
 		}
 	}
-	return pull
+	return nil
 }
 
-// waitsForPull reports whether an outdated pod stays until its node has the new images. Every pod waits while the pull has an error,
-// because its replacement would have the same one. Otherwise a pod that is not ready never waits. An undo stops waiting if the
-// pull pod is rejected, refused or overdue.
+// isCurrentPull reports whether a pull pod is for the current revision, and for a pod that is neither updated nor terminating.
+func (a *attempt) isCurrentPull(pull *corev1.Pod) bool {
+	return a.pullOn(a.index[pull.Spec.NodeName]) == pull
+}
+
+// waitsForPull reports whether an outdated pod stays until its node has the new images.
 func (a *attempt) waitsForPull(n *node, pod *rollout.Pod) bool {
 	pull := a.pullOf(pod.Object)
 	switch state := rollout.PullStateOf(pull); {
-	case rollout.Outage(n.obj) != nil:
+	case rollout.Outage(n.obj) != nil: // the pod can be what keeps its node down, and that repair must not wait
 		return false
-	case state == rollout.PullFailing:
+	case state == rollout.PullFailing: // the replacement would have the same error
 		return true
-	case pod.Health == rollout.NotReady:
+	case pod.Health == rollout.NotReady: // the pod has nothing to lose
 		return false
-	case !a.undoes() || state == rollout.PullDone:
+	case !a.undoes(): // the old pod still works, so waiting costs nothing
 		return true
+	// An undo does not wait for a pull pod that is rejected, refused or overdue, because the bad release would keep running.
+	case state == rollout.PullRejected:
+		return false
 	case state == rollout.PullMissing:
 		return a.canRecord() && !a.hasRefusedPull() // only the record can show a refusal
-	default:
-		return state == rollout.PullRunning && a.now.Before(pull.CreationTimestamp.Add(a.deadline()))
+	case state == rollout.PullRunning:
+		return a.now.Before(pull.CreationTimestamp.Add(a.deadline()))
 	}
+	return true // the pull is done
 }
 
 func (a *attempt) deadline() time.Duration {
@@ -96,42 +127,73 @@ func (a *attempt) deadline() time.Duration {
 // hasRefusedPull reports whether a pull pod of an undo has not appeared. The other nodes then need none.
 func (a *attempt) hasRefusedPull() bool {
 	r := &a.state.Record
-	return a.undoes() && (r.SkipPulls || slices.ContainsFunc(listedNodes(r.PullWaits), func(name string) bool {
+	switch {
+	case !a.undoes():
+		return false
+	case r.SkipPulls: // an earlier sync has seen the refusal
+		return true
+	}
+	return slices.ContainsFunc(listedNodes(r.PullWaits), func(name string) bool {
 		n := a.index[name]
-		return n != nil && n.hasOutdatedPod() && a.pullOn(n) == nil && !a.now.Before(r.PullWaits[name].Since.Add(pullCreateTimeout))
-	}))
+		if n == nil || !n.hasOutdatedPod() { // the pull pod can have disappeared with the outdated pod
+			return false
+		}
+		overdue := !a.now.Before(r.PullWaits[name].Since.Add(pullCreateTimeout))
+		return overdue && a.pullOn(n) == nil
+	})
 }
 
 // planPull creates the pull pod for an outdated pod, unless it exists.
 func (a *attempt) planPull(plan *Plan, n *node, outdated *corev1.Pod) {
-	if state := rollout.PullStateOf(a.pullOf(outdated)); state == rollout.PullFailing || state == rollout.PullRejected || n.outcome.update.HasFailedPull() {
+	state := rollout.PullStateOf(a.pullOf(outdated))
+	if state == rollout.PullFailing || state == rollout.PullRejected || n.outcome.update.HasFailedPull() {
 		n.setReason(PullFailed)
+	} else {
+		n.setReason(Pulling)
 	}
-	n.setReason(Pulling)
-	if a.pullOf(outdated) == nil {
+	if state == rollout.PullMissing {
 		pull := method.PullPod(a.pullName(outdated), outdated, n.name, a.specFor(n))
-		pull.Labels, pull.Annotations[PullLabel] = map[string]string{PullLabel: string(a.ds.ref.UID)}, a.ds.ref.Name
+		pull.Labels = map[string]string{PullLabel: string(a.ds.ref.UID)}
+		pull.Annotations[PullLabel] = a.ds.ref.Name
 		plan.Pulls = append(plan.Pulls, PodPull{Node: n.name, Pod: pull})
 	}
 }
 
-// hasPulled reports whether the node has the new images. A request alone is no proof, because an unready pod gets one without a pull.
+// hasPulled reports whether the node has the new images.
 func (a *attempt) hasPulled(outdated *corev1.Pod) bool {
-	return rollout.PullStateOf(a.pullOf(outdated)) == rollout.PullDone ||
-		a.state.IsRequested(outdated) && strings.HasSuffix(outdated.Labels[rollout.RequestLabel], pulledSuffix)
+	if rollout.PullStateOf(a.pullOf(outdated)) == rollout.PullDone {
+		return true
+	}
+	// The drain behind a gate deletes the pull pod. A request alone is no proof, because an unready pod gets one without a pull.
+	return a.state.IsRequested(outdated) && strings.HasSuffix(outdated.Labels[rollout.RequestLabel], pulledSuffix)
 }
 
-// keepsPull is false once the pod of a pull is updated or terminating. With CRI-O a pull pod never ends, and could take the place
-// of the new pod. A rejected one stays until the next try.
-func (a *attempt) keepsPull(plan *Plan, pull *corev1.Pod) bool {
-	state, retry := rollout.PullStateOf(pull), pull.CreationTimestamp.Add(pulls.Retry)
-	switch end := pull.CreationTimestamp.Add(a.deadline()); {
-	case a.pullOn(a.index[pull.Spec.NodeName]) != pull, state == rollout.PullRejected && !retry.After(a.now):
+// keepsPull reports whether a pull pod stays. Otherwise the plan deletes it.
+func (a *attempt) keepsPull(pull *corev1.Pod) bool {
+	switch {
+	case !a.isCurrentPull(pull): // with CRI-O a pull pod never ends, and could take the place of the new pod
 		return false
-	case state == rollout.PullRunning && a.undoes() && end.After(a.now):
-		plan.NextChange = kube.Earlier(plan.NextChange, planTime(end))
-	case state == rollout.PullRejected, state == rollout.PullRunning && a.notesDelays() && retry.After(a.now):
-		plan.NextChange = kube.Earlier(plan.NextChange, planTime(retry))
+	case rollout.PullStateOf(pull) == rollout.PullRejected: // its delete leads to the next try
+		return a.now.Before(pull.CreationTimestamp.Add(pulls.Retry))
 	}
 	return true
+}
+
+// pullTimer returns when the age of a pull pod changes the plan. Zero means never.
+func (a *attempt) pullTimer(pull *corev1.Pod) time.Time {
+	var age time.Duration
+	switch state := rollout.PullStateOf(pull); {
+	case state == rollout.PullRejected: // keepsPull lets the node try again
+		age = pulls.Retry
+	case state == rollout.PullRunning && a.undoes(): // waitsForPull lets the undo continue
+		age = a.deadline()
+	case state == rollout.PullRunning && a.tracksDelays(): // nextWait records the delay
+		age = pulls.Retry
+	default:
+		return time.Time{}
+	}
+	if at := pull.CreationTimestamp.Add(age); at.After(a.now) {
+		return planTime(at)
+	}
+	return time.Time{}
 }

@@ -17,23 +17,29 @@ import (
 // hasPullsLeft reports whether pods are left that can wait for a pull.
 func (a *attempt) hasPullsLeft() bool { return a.prePulls() && a.outdated > 0 }
 
-// nextPullWaits returns the next values of Record.PullWaits and Record.LastAwaited. Almost all pull pods start at once. To save
-// writes, it adds only one planned pull pod in each interval.
+// nextPullWaits returns the next values of Record.PullWaits and Record.LastAwaited.
 func (a *attempt) nextPullWaits(plan *Plan, lastAwaited time.Time) (map[string]rollout.PullWait, time.Time) {
-	before, interval := a.state.Record.PullWaits, a.deadline()
+	before := a.state.Record.PullWaits
 	waits := map[string]rollout.PullWait{}
 	for _, name := range listedNodes(before) {
 		if a.stillLacksPull(plan, name) {
 			waits[name] = before[name]
 		}
 	}
-	if a.undoes() {
-		interval = pulls.Retry
-	} else {
+	if !a.undoes() { // an undo needs the list only for hasRefusedPull
 		a.notePullPods(before, waits)
 	}
+	// Only an entry can show later that the API server has refused a planned pull pod. Almost all of them start at once, though.
+	// To save writes, the list gets only one in each interval.
+	interval := a.deadline()
+	if a.undoes() { // the bad release keeps running until the undo notices the refusal
+		interval = pulls.Retry
+	}
 	for _, pull := range plan.Pulls {
-		if _, listed := waits[pull.Node]; !listed && len(waits) < pulls.MaxWaits && !a.now.Before(lastAwaited.Add(interval)) {
+		if len(waits) >= pulls.MaxWaits || a.now.Before(lastAwaited.Add(interval)) {
+			break
+		}
+		if _, listed := waits[pull.Node]; !listed {
 			lastAwaited = planTime(a.now).Truncate(time.Second)
 			waits[pull.Node] = rollout.PullWait{Since: lastAwaited}
 		}
@@ -49,57 +55,89 @@ func listedNodes(waits map[string]rollout.PullWait) []string {
 	return slices.Sorted(maps.Keys(waits))
 }
 
-// stillLacksPull reports whether the kubelet of a node has admitted no pull pod, and the update continues to try.
+// minPullWait is how long a node without a pull pod keeps its entry, whatever it waits for. After a rejection, a stage prefers other
+// nodes for pulls.Retry. It then gets the same time to choose this node again.
+const minPullWait = 2 * pulls.Retry
+
+// stillLacksPull reports whether the kubelet of a node has admitted no pull pod, and the update continues to try. The node then
+// keeps its entry in Record.PullWaits, so that its deadline does not begin again with each try.
 func (a *attempt) stillLacksPull(plan *Plan, name string) bool {
 	n := a.index[name]
 	switch pull := a.pullOn(n); {
-	case slices.ContainsFunc(plan.Pulls, func(p PodPull) bool { return p.Node == name }):
+	case slices.ContainsFunc(plan.Pulls, func(p PodPull) bool { return p.Node == name }): // the last one was refused or deleted
 		return true
-	case n == nil || !n.hasOutdatedPod() || a.undoes():
+	case n == nil || !n.hasOutdatedPod(): // no pod waits for the images any more
+		return false
+	case a.undoes(): // an undo follows only the pull pods that it still tries to create
 		return false
 	case pull != nil:
-		return rollout.PullStateOf(pull) == rollout.PullRejected || len(pull.Status.ContainerStatuses) == 0
+		return rollout.PullStateOf(pull) == rollout.PullRejected || awaitsKubelet(pull)
+	case a.now.Before(a.state.Record.PullWaits[name].Since.Add(minPullWait)):
+		return true
 	}
-	reason, _ := a.totals.update.Wait(&n.outcome.update)
-	canBeChosenAgain := a.now.Before(a.state.Record.PullWaits[name].Since.Add(2 * pulls.Retry))
-	waitsForBudget := slices.Contains([]rollout.Reason{rollout.BudgetExhausted, rollout.TooManyUnavailable, rollout.GroupLimitReached}, reason)
-	return canBeChosenAgain || reason == "" || waitsForBudget
+	switch reason, _ := a.totals.update.Wait(&n.outcome.update); reason {
+	case "": // no limit keeps the node from its next try
+		return true
+	case rollout.BudgetExhausted, rollout.TooManyUnavailable, rollout.GroupLimitReached: // other nodes update between two tries
+		return true
+	default: // as in a pause, or after the stage has chosen another node
+		return false
+	}
 }
+
+// awaitsKubelet reports whether the kubelet has reported no container of a pull pod, so that it can still reject the pod.
+func awaitsKubelet(pull *corev1.Pod) bool { return len(pull.Status.ContainerStatuses) == 0 }
 
 // notePullPods adds the pull pods that are rejected or delayed. The nodes of the last record keep their place.
 func (a *attempt) notePullPods(before, waits map[string]rollout.PullWait) {
-	room := pulls.MaxWaits - len(before)
+	freeEntries := pulls.MaxWaits - len(before)
 	for _, pull := range a.currentPulls() {
-		wait, listed := before[pull.Spec.NodeName]
+		name := pull.Spec.NodeName
+		last, listed := before[name]
 		if !listed {
-			wait.Since = planTime(pull.CreationTimestamp.Time)
+			last.Since = planTime(pull.CreationTimestamp.Time)
 		}
-		if wait, waiting := a.nextWait(pull, wait); waiting && (listed || room > 0) {
-			waits[pull.Spec.NodeName], room = wait, room-toInt(!listed)
+		next, needsEntry := a.nextWait(pull, last)
+		if !needsEntry {
+			continue
+		}
+		if listed {
+			waits[name] = next
+		} else if freeEntries > 0 {
+			waits[name] = next
+			freeEntries--
 		}
 	}
 }
 
-// nextWait returns the entry of a pull pod in the record, and whether it needs one. An error about the image that follows a delay
-// gets a whole deadline.
-func (a *attempt) nextWait(pull *corev1.Pod, w rollout.PullWait) (rollout.PullWait, bool) {
-	switch state, err := rollout.PullStateOf(pull), pulls.ErrorOf(pull); {
+// nextWait returns the entry of a pull pod in the record, and whether it needs one.
+func (a *attempt) nextWait(pull *corev1.Pod, last rollout.PullWait) (next rollout.PullWait, needsEntry bool) {
+	delayed := rollout.PullWait{Since: last.Since, Delayed: true}
+	switch state := rollout.PullStateOf(pull); {
 	case state == rollout.PullRejected:
-		return rollout.PullWait{Since: w.Since, Rejection: rejectionOf(pull)}, true
-	case state == rollout.PullDone || !a.notesDelays() || len(pull.Status.ContainerStatuses) == 0:
-		return w, false
+		return rollout.PullWait{Since: last.Since, Rejection: rejectionOf(pull)}, true
+	case state == rollout.PullDone, !a.tracksDelays(), awaitsKubelet(pull):
+		return last, false
 	case state == rollout.PullRunning:
-		return rollout.PullWait{Since: w.Since, Delayed: true}, !a.now.Before(pull.CreationTimestamp.Add(pulls.Retry))
-	case !err.IsAboutImage(), w.Delayed && err.Reason == "ImagePullBackOff" && err.Cause == "":
-		return rollout.PullWait{Since: w.Since, Delayed: true}, true
-	case w.Delayed:
+		isSlow := !a.now.Before(pull.CreationTimestamp.Add(pulls.Retry))
+		return delayed, isSlow
+	}
+	err := pulls.ErrorOf(pull)
+	lacksCause := err.Reason == "ImagePullBackOff" && err.Cause == "" // as between two tries of a kubelet before v1.32
+	switch {
+	case !err.IsAboutImage(): // such as a timeout of the registry
+		return delayed, true
+	case last.Delayed && lacksCause: // the last known cause still applies
+		return delayed, true
+	case last.Delayed: // an error about the image that follows a delay gets a whole deadline
 		return rollout.PullWait{Since: planTime(a.now).Truncate(time.Second)}, true
 	}
-	return w, w.Since.After(pull.CreationTimestamp.Time)
+	// Without an entry, the deadline of the error begins with the pull pod.
+	return last, last.Since.After(pull.CreationTimestamp.Time)
 }
 
-// notesDelays reports whether the start of an error matters, because it can stop the update.
-func (a *attempt) notesDelays() bool { return a.state.Rules.MaxFailed != nil && !a.undoes() }
+// tracksDelays reports whether the start of an error matters, because it can stop the update.
+func (a *attempt) tracksDelays() bool { return a.state.Rules.MaxFailed != nil && !a.undoes() }
 
 func rejectionOf(pull *corev1.Pod) string {
 	return plain.Clip(cmp.Or(pull.Status.Reason, string(pull.Status.Phase)))
@@ -111,7 +149,7 @@ func (a *attempt) currentPulls() []*corev1.Pod {
 		return nil
 	}
 	all := slices.SortedFunc(maps.Values(a.leftovers.pulls), func(x, y *corev1.Pod) int { return cmp.Compare(x.Spec.NodeName, y.Spec.NodeName) })
-	return slices.DeleteFunc(all, func(pull *corev1.Pod) bool { return a.pullOn(a.index[pull.Spec.NodeName]) != pull })
+	return slices.DeleteFunc(all, func(pull *corev1.Pod) bool { return !a.isCurrentPull(pull) })
 }
 
 // pullToReport returns why one node does not get the new images, and prefers a node on which that has lasted.
@@ -136,14 +174,16 @@ func (a *attempt) describePull(r *rollout.Record, node string) advice.Pull {
 	pull := a.pullOn(a.index[node])
 	o := advice.Pull{Node: node, State: rollout.PullStateOf(pull)}
 	switch wait, listed := r.PullWaits[node]; {
-	case wait.Rejection != "":
-		o.State, o.Cause = rollout.PullRejected, plain.Clip(wait.Rejection)
+	case wait.Rejection != "": // the rejected pull pod can already be deleted for the next try
+		o.State = rollout.PullRejected
+		o.Cause = plain.Clip(wait.Rejection)
 	case o.State == rollout.PullRejected:
 		o.Cause = rejectionOf(pull)
 	case o.State == rollout.PullFailing:
 		err := pulls.ErrorOf(pull)
-		o.Image, o.Cause = plain.Clip(cmp.Or(err.Image, "an image")), plain.ClipMiddle(cmp.Or(err.Cause, err.Reason))
-	case o.State == rollout.PullMissing && !listed:
+		o.Image = plain.Clip(cmp.Or(err.Image, "an image"))
+		o.Cause = plain.ClipMiddle(cmp.Or(err.Cause, err.Reason))
+	case o.State == rollout.PullMissing && !listed: // nothing shows a refusal; a stopped update just creates no pull pod
 		return advice.Pull{}
 	}
 	return o
