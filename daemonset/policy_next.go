@@ -20,27 +20,39 @@ func (a *attempt) withOrder(r rollout.Record, hash string, o order) rollout.Reco
 	if o == (order{}) || o.number <= r.Orders {
 		return r
 	}
-	if r.Orders = o.number; o.rejects {
-		if o.hash == hash && !slices.Contains(r.Rejected, hash) {
+	r.Orders = o.number
+	wasRejected := slices.Contains(r.Rejected, hash)
+	if o.rejects {
+		if o.hash == hash && !wasRejected { // a second abort, or a late one for another revision, does not end this attempt
 			r.Undone, r.UndoneOn = hash, failedNodes(&r)
-			if len(r.Failures) == 0 {
+			if len(r.Failures) == 0 { // otherwise the failure stays the cause
 				r.Cause = advice.Aborted
 			}
 		}
 		reject(&r, o.hash)
 		return r
 	}
-	if slices.Contains(r.Rejected, hash) && a.sameRelease(hash, o.hash) { // the attempt continues, and no pod can clear a failed node that was removed
-		r.Retried = r.Retried || len(r.Failed) > 0
-		r.Failed, r.Failures, r.Undone, r.UndoneOn, r.Cause = nil, nil, "", nil, ""
+	if wasRejected && a.sameRelease(hash, o.hash) { // the rejected revision has stayed current, as with steering
+		forgetFailures(&r)
 	}
 	r.Rejected = a.withoutRelease(r.Rejected, o.hash)
 	return r
 }
 
+// forgetFailures lets an attempt continue after a retry. No pod could clear a failed node that was removed.
+func forgetFailures(r *rollout.Record) {
+	if len(r.Failed) > 0 {
+		r.Retried = true // see wantsRollback
+	}
+	r.Failed, r.Failures = nil, nil
+	r.Undone, r.UndoneOn = "", nil
+	r.Cause = ""
+}
+
 // evaluateNodes evaluates the nodes with the stored record. Every plan begins with it, because the write of the last one can have failed.
 func (a *attempt) evaluateNodes() {
-	if !a.records.running || a.resumed.Version == 0 { // a new attempt depends on the pods and the time
+	cached := a.resumed.Version != 0
+	if !cached || !a.records.running { // a new attempt depends on the pods and the time
 		a.resumed = a.firstRecord()
 	}
 	a.early = nil
@@ -54,7 +66,9 @@ func (a *attempt) firstRecord() rollout.Record {
 		r = a.newRecord(&r)
 	}
 	beginUndo(&r, a.hashes...) // the stored record can be on an equal revision
-	if a.restarted && !a.ds.restoresStable && !slices.Contains(r.Rejected, a.revision.Hash) {
+	// After a restart of a rejected template, the current revision is either that restart or the stable one; see avoidRejected.
+	restartIsCurrent := a.restarted && !a.ds.restoresStable
+	if restartIsCurrent && !slices.Contains(r.Rejected, a.revision.Hash) {
 		// List the restart too, because the history limit can delete the rejected revision. Drop earlier restarts, because the list has ten entries.
 		r.Rejected = a.withoutRelease(r.Rejected, a.rejected)
 		reject(&r, a.revision.Hash)
@@ -70,23 +84,27 @@ func (a *attempt) firstRecord() rollout.Record {
 func (a *attempt) newRecord(last *rollout.Record) rollout.Record {
 	r := rollout.Record{
 		Version: rollout.RecordVersion, Stable: a.findStable(), Previous: last.Previous, Sick: last.Sick,
-		Rejected: last.Rejected, Orders: last.Orders, StaleApproval: a.records.returned, KeepStable: last.KeepStable,
+		Rejected: last.Rejected, Orders: last.Orders, StaleApproval: a.records.currentHasRecord, KeepStable: last.KeepStable,
 	}
 	if slices.Contains(r.Rejected, r.Stable) { // findStable can derive a rejected revision from the pods
 		r.Stable = last.Stable
 	}
 	beginUndo(&r, a.hashes...)
-	if slices.Contains(a.hashes, r.Stable) || a.rejected != "" {
-		r.Undone, r.UndoneOn = a.undoneRelease()
-		if last.Undone == "" || last.Undone == r.Undone {
+	undone, failedOn := a.undoneRelease()
+	isUndo := slices.Contains(a.hashes, r.Stable)
+	switch {
+	case isUndo || a.rejected != "": // until the next release, the status says which revision failed, and where
+		r.Undone, r.UndoneOn = undone, failedOn
+		if last.Undone == "" || last.Undone == undone { // otherwise the cause belongs to another release
 			r.Cause = last.Cause
 		}
-	} else if undone, nodes := a.undoneRelease(); undone != "" {
-		r.UndoneOn = nodes
+	case undone != "": // the next release needs only the nodes, to choose its canaries
+		r.UndoneOn = failedOn
 	}
 	r.Opened = a.findStart(&r)
 	if a.canRecord() { // otherwise each plan would begin the attempt again, and excuse the nodes that are down
-		r.Started, r.Sick = r.Opened, a.withFullNodes(r.Sick, r.Stable)
+		r.Started = r.Opened
+		r.Sick = a.withFullNodes(r.Sick, r.Stable)
 	}
 	return r
 }
@@ -115,16 +133,22 @@ func (a *attempt) storeRecord(plan *Plan) {
 	}
 	r = a.totals.update.Await(&a.rollout, r, plan.startingCreates())
 	r.SkipPulls = a.hasPullsLeft() && a.hasRefusedPull()
-	if r.PullWaits = nil; a.hasPullsLeft() && !r.SkipPulls {
+	r.PullWaits = nil
+	if a.hasPullsLeft() && !r.SkipPulls {
 		r.PullWaits, r.LastAwaited = a.nextPullWaits(plan, r.LastAwaited)
 	}
-	if a.givesUp = a.rollsBack(); a.givesUp && a.keepsSpec() { // the pods return only after the rejection is stored
-		reject(&r, a.revision.Hash)
-		r.Undone, r.UndoneOn = a.revision.Hash, failedNodes(&r)
-	} else if a.givesUp {
-		a.planRollback(plan)
+	a.givesUp = a.rollsBack()
+	if a.givesUp {
+		if a.keepsSpec() { // the pods return only after the rejection is stored
+			reject(&r, a.revision.Hash)
+			r.Undone, r.UndoneOn = a.revision.Hash, failedNodes(&r)
+		} else {
+			a.planRollback(plan)
+		}
 	}
-	if r.Cause, r.Release = a.nextCause(&r), 0; len(r.Rejected) > 0 {
+	r.Cause = a.nextCause(&r)
+	r.Release = 0
+	if len(r.Rejected) > 0 {
 		r.Release = a.releaseOf(lastRejected(&r))
 	}
 	a.next = r
@@ -144,10 +168,10 @@ func reject(r *rollout.Record, hash string) {
 	if r.Stable == hash {
 		r.Stable, r.Previous = r.Previous, ""
 	}
-	if r.Previous == hash {
+	if r.Previous == hash { // deploying it again must not count as an undo
 		r.Previous = ""
 	}
-	const maxRejected = 10
+	const maxRejected = 10 // each attempt inherits the list, so it would grow for ever
 	all := append(slices.DeleteFunc(slices.Clone(r.Rejected), func(h string) bool { return h == hash }), hash)
 	r.Rejected = all[max(0, len(all)-maxRejected):]
 }

@@ -23,7 +23,10 @@ func (a *attempt) withFullNodes(sick []rollout.Digest, stableHash string) []roll
 	sick = slices.Clone(sick)
 	stable := a.readStable(stableHash).matcher
 	for _, n := range a.nodes {
-		if isFull(n) && (stable == nil || stable.Decide(n.obj).ShouldRun()) {
+		if !isFull(n) {
+			continue
+		}
+		if stable == nil || stable.Decide(n.obj).ShouldRun() { // a node that only the new template selects has never lacked a stable pod
 			sick = append(sick, rollout.DigestOf(n.name))
 		}
 	}
@@ -31,12 +34,10 @@ func (a *attempt) withFullNodes(sick []rollout.Digest, stableHash string) []roll
 	return slices.Compact(sick)
 }
 
-// findStart returns when a new attempt began. The creation of the revision shows this, unless the template has returned.
-// With tolerateFailed, a DaemonSet that gets its first record while no update runs begins now, so that its broken nodes are sick.
+// findStart returns when a new attempt began.
 func (a *attempt) findStart(r *rollout.Record) time.Time {
 	start := a.now
-	adopts := a.state.Rules.Tolerate != nil && r.Stable == "" && a.outdated == 0
-	if state := (rollout.Attempt{Hashes: a.state.Hashes, Record: *r}); !a.records.returned && !state.IsWayBack() && !adopts {
+	if a.beganWithRevision(r) {
 		for _, revision := range a.history.withTemplate() {
 			if created := revision.obj.CreationTimestamp.Time; created.Before(start) {
 				start = created
@@ -46,16 +47,34 @@ func (a *attempt) findStart(r *rollout.Record) time.Time {
 	return planTime(start).Truncate(time.Second) // as the times of objects
 }
 
+// beganWithRevision reports whether a new attempt began when its revision was created. That can be long ago, if a running update
+// gets a policy or loses its record. Otherwise the attempt begins now.
+func (a *attempt) beganWithRevision(r *rollout.Record) bool {
+	state := rollout.Attempt{Hashes: a.state.Hashes, Record: *r}
+	firstRecordWithoutUpdate := r.Stable == "" && a.outdated == 0
+	switch {
+	case a.records.currentHasRecord || state.IsWayBack(): // the template has returned, so its revision is from an earlier attempt
+		return false
+	case a.state.Rules.Tolerate != nil && firstRecordWithoutUpdate: // the nodes that are broken already must count as sick
+		return false
+	}
+	return true
+}
+
 // findStable returns the stable revision at the start of an attempt. If updates can have run without a record, the pods must
 // confirm what is remembered. Otherwise the oldest pod decides.
 func (a *attempt) findStable() string {
 	last := &a.records.newest
 	remembered := cmp.Or(last.Stable, lastSteered(a.ds.obj))
-	if a.isSuperseded(remembered) {
+	noAttemptBetween := last.Attempt+1 >= a.revision.Number
+	switch {
+	case remembered == "" || a.isSuperseded(remembered):
 		return a.stableOfPods("")
-	}
-	isRecent := last.Stable != "" && last.Attempt+1 >= a.revision.Number
-	if isRecent || remembered != "" && (slices.Contains(a.hashes, remembered) || a.hasPod(func(p *pod) bool { return hashOf(p.obj.Labels) == remembered })) {
+	case last.Stable != "" && noAttemptBetween: // the record has seen every update
+		return remembered
+	case slices.Contains(a.hashes, remembered): // the revision has worked before, so this is an undo in any case
+		return remembered
+	case a.hasPod(func(p *pod) bool { return hashOf(p.obj.Labels) == remembered }): // no later update has replaced all pods
 		return remembered
 	}
 	return a.stableOfPods(remembered)
@@ -63,28 +82,39 @@ func (a *attempt) findStable() string {
 
 // isSuperseded reports whether an unreadable or removed record can have made a later revision stable than this one.
 func (a *attempt) isSuperseded(stable string) bool {
-	if a.records.err != nil {
+	switch {
+	case a.records.err != nil: // only a working pod can confirm what an older record says
 		return !a.hasPod(func(p *pod) bool { return hashOf(p.obj.Labels) == stable && p.isReady() })
+	case a.records.currentHasRecord: // no user has removed it
+		return false
+	case slices.Contains(a.hashes, stable): // an undo makes no other revision stable
+		return false
 	}
-	// With keepStable, no pod gets a new template before its record exists.
-	lacksRecord := a.records.newest.KeepStable && !a.records.returned && !slices.Contains(a.hashes, stable)
-	return lacksRecord && a.outdated == 0 && a.hasPod(func(p *pod) bool { return p.updated })
+	// With keepStable, no pod gets a new template before its record exists. That record was therefore removed, and its update can have ended.
+	return a.records.newest.KeepStable && a.hasOnlyUpdatedPods()
+}
+
+// hasOnlyUpdatedPods reports whether an updated pod exists, and all pods of other revisions are terminating.
+func (a *attempt) hasOnlyUpdatedPods() bool {
+	return a.outdated == 0 && a.hasPod(func(p *pod) bool { return p.updated })
 }
 
 // stableOfPods returns the revision of the oldest pod. If the pods prove nothing, it returns the remembered one.
 func (a *attempt) stableOfPods(remembered string) string {
 	switch oldest := a.oldestPod(); {
-	case oldest == nil, remembered != "" && !oldest.isReady():
+	case oldest == nil:
 		return remembered
-	case oldest.updated:
+	case remembered != "" && !oldest.isReady(): // the pod can be of a bad release, and the remembered one has worked
+		return remembered
+	case oldest.updated: // the template has returned before another update replaced this pod
 		return a.revision.Hash
 	default:
 		return hashOf(oldest.obj.Labels)
 	}
 }
 
-// oldestPod returns nil if all pods are updated, because their age does not prove that they work. Of pods with the same age,
-// that of the older revision is older.
+// oldestPod returns the oldest pod; nil if it says nothing about the stable revision. Of pods with the same age, that of the older
+// revision is older.
 func (a *attempt) oldestPod() *pod {
 	revisions := slices.Concat(a.history.old, a.history.withTemplate())
 	slices.SortFunc(revisions, func(a, b *revision) int {
@@ -94,39 +124,51 @@ func (a *attempt) oldestPod() *pod {
 	for i, r := range revisions {
 		order[r.hash] = i + 1
 	}
+	isOlder := func(p, q *pod) bool {
+		return cmp.Or(
+			rollout.UpdatedAt(p.obj).Compare(rollout.UpdatedAt(q.obj)),
+			cmp.Compare(order[hashOf(p.obj.Labels)], order[hashOf(q.obj.Labels)]),
+			cmp.Compare(p.obj.Name, q.obj.Name),
+		) < 0
+	}
 	var oldest *pod
 	allUpdated := true
 	for p := range a.allPods {
 		allUpdated = allUpdated && p.updated
-		if oldest == nil || cmp.Or(
-			rollout.UpdatedAt(p.obj).Compare(rollout.UpdatedAt(oldest.obj)),
-			order[hashOf(p.obj.Labels)]-order[hashOf(oldest.obj.Labels)],
-			cmp.Compare(p.obj.Name, oldest.obj.Name),
-		) < 0 {
+		if oldest == nil || isOlder(p, oldest) {
 			oldest = p
 		}
 	}
-	if allUpdated || !a.canRecord() && a.oldPodsOnlyTerminate() {
+	switch {
+	case allUpdated: // their age does not prove that they work
+		return nil
+	case !a.canRecord() && a.oldPodsOnlyTerminate():
+		// Without a record, each plan asks the pods again. The last old pods must not make their revision stable again, because
+		// keepStable would bring them back on the nodes that the new template excludes.
 		return nil
 	}
 	return oldest
 }
 
-// oldPodsOnlyTerminate reports whether the old pods terminate, and no node waits for their replacement. Without a record, they must not make
-// their revision stable again, because keepStable would bring them back on the nodes that the new template excludes.
+// oldPodsOnlyTerminate reports whether the old pods terminate, and no node waits for their replacement.
 func (a *attempt) oldPodsOnlyTerminate() bool {
 	waits := func(n *node) bool { return n.onlyTerminates() && n.decision.ShouldContinueRunning() }
-	return a.outdated == 0 && a.hasPod(func(p *pod) bool { return p.updated }) && !slices.ContainsFunc(a.nodes, waits)
+	return a.hasOnlyUpdatedPods() && !slices.ContainsFunc(a.nodes, waits)
 }
 
-// undoneRelease returns the release that a way back undoes, and the nodes on which it failed. Only a release that failed or was
-// rejected counts.
+// undoneRelease returns the release that was given up before a new attempt, and the nodes on which it failed. Only a release that
+// failed or was rejected counts.
 func (a *attempt) undoneRelease() (hash string, nodes []string) {
-	last, hash := &a.records.newest, a.records.hash
-	if !a.sameRelease(hash, last.Undone) && !slices.Contains(a.hashes, hash) && (len(last.Failed) > 0 || slices.Contains(last.Rejected, hash)) {
-		return hash, failedNodes(last)
+	last, lastHash := &a.records.newest, a.records.hash
+	switch {
+	case a.sameRelease(lastHash, last.Undone): // the record names the release already, and a restart of it is no new failure
+		return last.Undone, last.UndoneOn
+	case slices.Contains(a.hashes, lastHash): // a template that returns does not undo itself
+		return last.Undone, last.UndoneOn
+	case len(last.Failed) > 0 || slices.Contains(last.Rejected, lastHash):
+		return lastHash, failedNodes(last)
 	}
-	return last.Undone, last.UndoneOn
+	return last.Undone, last.UndoneOn // the last attempt can have been the undo
 }
 
 func failedNodes(r *rollout.Record) []string { return slices.Sorted(maps.Keys(r.Failures)) }
