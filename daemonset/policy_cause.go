@@ -14,13 +14,19 @@ import (
 // nextCause returns the value of Record.Cause. It keeps the first cause, because the pod that shows it is soon replaced.
 func (a *attempt) nextCause(r *rollout.Record) string {
 	switch {
-	case len(r.Failures) == 0 && r.Undone == "":
-		return ""
-	case r.Cause != "" || len(r.Failures) == 0:
+	case len(r.Failures) > 0 && r.Cause == "":
+		first := failedNodes(r)[0]
+		return a.causeOn(a.index[first], r.Failures[first])
+	case len(r.Failures) > 0:
+		return r.Cause
+	case r.Undone != "": // until the next release, the status says why the last one was given up
 		return r.Cause
 	}
-	name := failedNodes(r)[0]
-	n, why := a.index[name], r.Failures[name]
+	return ""
+}
+
+// causeOn returns why a node has failed, in more detail if its pod still shows that. The node is nil if it was removed.
+func (a *attempt) causeOn(n *node, why rollout.Reason) string {
 	if pull := a.pullOn(n); why == rollout.PullFailed && pull != nil {
 		return causeOf(pull)
 	}
@@ -34,16 +40,33 @@ func (a *attempt) nextCause(r *rollout.Record) string {
 
 // causeOf returns why a pod does not work, in the words of the kubelet if it has any.
 func causeOf(pod *corev1.Pod) string {
-	cause := pod.Status.Reason
-	for _, c := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
-		if ended := c.State.Terminated; kube.WaitOf(&c).IsError() {
-			cause = cmp.Or(cause, c.State.Waiting.Reason)
-		} else if rollout.PatchOf(pod).Restarts(&c) > 1 || ended != nil && ended.ExitCode != 0 && pod.Labels[PullLabel] == "" {
-			cause = cmp.Or(cause, advice.Crash)
-		}
-	}
 	if pod.Spec.NodeName == "" {
 		return corev1.PodReasonUnschedulable
 	}
-	return cmp.Or(kube.NodeProblem(pod), cause, advice.NotReady)
+	// A problem of the node comes first, because a full disk also shows as an error of a container.
+	if cause := cmp.Or(kube.NodeProblem(pod), pod.Status.Reason); cause != "" {
+		return cause
+	}
+	for _, c := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
+		switch {
+		case kube.WaitOf(&c).IsError():
+			return c.State.Waiting.Reason
+		case hasCrashed(pod, &c):
+			return advice.Crash
+		}
+	}
+	return advice.NotReady
+}
+
+// hasCrashed recognizes a crash while the kubelet does not report CrashLoopBackOff.
+func hasCrashed(pod *corev1.Pod, c *corev1.ContainerStatus) bool {
+	const failingRestarts = 2 // as for maxFailed, under which a single restart is no failure
+	switch {
+	case rollout.PatchOf(pod).Restarts(c) >= failingRestarts:
+		return true
+	case pod.Labels[PullLabel] != "": // a pull pod always ends with an error, because its command does not exist
+		return false
+	}
+	ended := c.State.Terminated
+	return ended != nil && ended.ExitCode != 0
 }
