@@ -91,13 +91,11 @@ func (w *testCluster) isStable(version string) bool {
 // itself, events come during a sync, writes fail, and the controller restarts.
 func TestLastPodsFailInAnyOrderOfEvents(t *testing.T) {
 	seen := map[string]int{}
-	for seed := range uint64(gen.Seeds(40, 1000)) {
+	for seed := range uint64(gen.Sample(gen.Seeds(40, 1000))) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) { failLastPods(t, rand.New(rand.NewPCG(seed, 7)), seen) })
 	}
 	t.Log(seen)
-	for _, name := range []string{"no outdated pod is left", "a stale cache", "a failed write", "a restart"} {
-		assert.Positive(t, seen[name], name)
-	}
+	assert.Empty(t, gen.Missing(seen, "no outdated pod is left", "a stale cache", "a failed write", "a restart"))
 }
 
 func failLastPods(t *testing.T, r *rand.Rand, seen map[string]int) {

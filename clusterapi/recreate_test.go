@@ -20,7 +20,7 @@ import (
 // TestRecreate deletes and recreates the DaemonSet at random times, with stale caches and restarts. At the end every node
 // must have one available pod of the last DaemonSet.
 func TestRecreate(t *testing.T) {
-	for seed := range uint64(gen.Seeds(20, 500)) {
+	for seed := range uint64(gen.Sample(gen.Seeds(20, 500))) {
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
 			r := &recreation{testCluster: &testCluster{T: t, cluster: fake.New(seed)}, rng: rand.New(rand.NewPCG(seed, 99)), seed: seed}
 			for i := range 4 {

@@ -34,7 +34,7 @@ const (
 // Each seed is a subtest, so -run='TestSimulation/^17$' repeats seed 17.
 func TestSimulation(t *testing.T) {
 	total := eventCounts{}
-	for seed := 1; seed <= gen.Seeds(50, 2000) && !t.Failed(); seed++ {
+	for seed := 1; seed <= gen.Sample(gen.Seeds(50, 2000)) && !t.Failed(); seed++ {
 		t.Run(strconv.Itoa(seed), func(t *testing.T) {
 			s := newSimulation(t, uint64(seed))
 			s.simulate()
@@ -57,12 +57,10 @@ func (e eventCounts) add(other eventCounts) {
 
 func (e eventCounts) require(t *testing.T) {
 	t.Log(e)
-	for _, name := range []string{
+	require.Empty(t, gen.Missing(e,
 		"create", "delete", "update", "surge", "duplicate refused", "failed", "postponed", "crash", "failed pod",
 		"node deleted", "node added", "adopted", "rollback", "revision deleted",
-	} {
-		require.NotZero(t, e[name], "no simulation had the event %q", name)
-	}
+	), "no simulation had these events")
 }
 
 type simulation struct {

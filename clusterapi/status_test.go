@@ -196,7 +196,7 @@ func (w *testCluster) countReady() counted {
 // TestStatusIsAtMostASecondOld adds nodes and deletes pods, also during an update. Only events and the Runner start syncs.
 func TestStatusIsAtMostASecondOld(t *testing.T) {
 	var prompt, delayed int
-	for seed := range uint64(gen.Seeds(4, 100)) {
+	for seed := range uint64(gen.Sample(gen.Seeds(4, 100))) {
 		prompt += writesDuringChanges(t, seed, 0)
 		delayed += writesDuringChanges(t, seed, time.Second)
 	}

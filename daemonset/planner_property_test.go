@@ -20,7 +20,7 @@ import (
 func TestPlannerEqualsCompute(t *testing.T) {
 	const steps = 60
 	seen := counter{}
-	for seed := range uint64(gen.Seeds(160, 600)) {
+	for seed := range uint64(gen.Sample(gen.Seeds(160, 600))) {
 		s := newChangeSequence(seed)
 		for step := range steps {
 			change := s.change()
@@ -31,12 +31,10 @@ func TestPlannerEqualsCompute(t *testing.T) {
 		}
 	}
 	t.Log(seen)
-	for _, situation := range []string{
+	require.Empty(t, gen.Missing(seen,
 		"creates", "deletes", "update", "surge", "claims", "relabels", "revisions", "warnings", "failures", "events",
 		"deferred", "pending", "collision", "skipped", "invalid", "until", "next change", "policy", "rollback", "canary", "wave", "limit", "window", "invalid policy", "scheduling", "customized", "empty",
-	} {
-		require.Positive(t, seen[situation], "never seen: %s", situation)
-	}
+	), "never seen")
 }
 
 // compare returns an error if the Planner and Compute return different plans.

@@ -95,7 +95,7 @@ func TestProperties(t *testing.T) {
 	for i := range all {
 		seen[i] = counter{}
 	}
-	for seed := range uint64(gen.Seeds(300, 2000)) {
+	for seed := range uint64(gen.Sample(gen.Seeds(300, 2000))) {
 		s, err := newValidSample(gen.Bytes(seed))
 		if err != nil {
 			t.Fatalf("seed %d: no plan for a valid case: %v", seed, err)
@@ -107,13 +107,17 @@ func TestProperties(t *testing.T) {
 			}
 		}
 	}
+	var situations []string
+	total := counter{}
 	for i, p := range all {
 		for _, situation := range p.situations {
-			if seen[i][situation] == 0 {
-				t.Errorf("%s: never seen: %s", p.name, situation)
-			}
+			name := p.name + ": " + situation
+			situations, total[name] = append(situations, name), seen[i][situation]
 		}
 		t.Logf("%s: %v", p.name, seen[i])
+	}
+	for _, name := range gen.Missing(total, situations...) {
+		t.Errorf("never seen: %s", name)
 	}
 }
 
@@ -137,7 +141,7 @@ func reproduce(p property, data []byte) string {
 // FuzzCompute checks all properties with valid input, and some of them with invalid input.
 func FuzzCompute(f *testing.F) {
 	f.Add([]byte{})
-	for seed := range uint64(20) {
+	for seed := range uint64(gen.Sample(20)) {
 		f.Add(gen.Bytes(seed)[:120])
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
@@ -158,7 +162,7 @@ func FuzzCompute(f *testing.F) {
 
 // TestRandomInvalidInput checks that Compute never panics, and that its errors name the invalid field.
 func TestRandomInvalidInput(t *testing.T) {
-	for seed := range uint64(gen.Seeds(200, 500)) {
+	for seed := range uint64(gen.Sample(gen.Seeds(200, 500))) {
 		if err := checkInvalidInput(gen.Bytes(seed)); err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
 		}

@@ -28,8 +28,8 @@ func TestSamePlansWithScheduling(t *testing.T) {
 		{Surge: daemonset.SurgeIfFits},
 		{Surge: daemonset.SurgeOrReplace},
 	}
-	seen := map[placement.Code]bool{}
-	for seed := range uint64(gen.Seeds(400, 20_000)) {
+	seen := map[placement.Code]int{}
+	for seed := range uint64(gen.Sample(gen.Seeds(400, 20_000))) {
 		options, snapshot := options[seed%5], crowdedSnapshot(seed)
 		want, wantErr := daemonset.Compute(snapshot, options)
 		snapshot.Objects = forScheduling(t, snapshot.Objects)
@@ -38,22 +38,20 @@ func TestSamePlansWithScheduling(t *testing.T) {
 		require.Equal(t, want, got, "seed %d", seed)
 		for _, node := range want.Nodes {
 			for _, f := range node.Placement.Findings {
-				seen[f.Code] = true
+				seen[f.Code]++
 			}
 		}
 	}
-	for _, code := range []placement.Code{
+	require.Empty(t, gen.Missing(seen,
 		placement.InsufficientResources, placement.HostPortTaken, placement.VolumeConflict, placement.VolumeCountExceeded, placement.OSMismatch,
 		placement.NodeFeatureMissing, placement.NodeMemoryPressure, placement.NodeDiskPressure, placement.NodePIDPressure,
 		placement.NodeNetworkUnavailable, placement.NodeNotReady,
-	} {
-		require.True(t, seen[code], "no plan has the finding %s", code)
-	}
+	), "no plan has these findings")
 }
 
 // TestSameFit uses package fit as a scheduler does. Unlike in plans, the device classes are unknown, and claims have volumes.
 func TestSameFit(t *testing.T) {
-	for seed := range uint64(gen.Seeds(200, 10_000)) {
+	for seed := range uint64(gen.Sample(gen.Seeds(200, 10_000))) {
 		complete := crowdedSnapshot(seed).Objects
 		short := forScheduling(t, complete)
 		matcher := fit.NewMatcher(&complete.DaemonSet.Spec.Template.Spec, fit.Options{Namespace: "shop", PersistentVolumes: exclusiveVolumes()})

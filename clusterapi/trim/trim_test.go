@@ -23,7 +23,7 @@ func TestSamePlans(t *testing.T) {
 		{Policy: policy.ForAll(policy.SkipDown(), policy.MaxFailed(1, time.Minute, true))},
 		{Policy: policy.ForAll(policy.Canary(1), policy.Bake(time.Minute))},
 	}
-	for seed := range uint64(gen.Seeds(300, 5000)) {
+	for seed := range uint64(gen.Sample(gen.Seeds(300, 5000))) {
 		options := options[seed%3]
 		snapshot := gen.Make(gen.Bytes(seed), gen.Options{}).Snapshot
 		want, wantErr := daemonset.Compute(snapshot, options)

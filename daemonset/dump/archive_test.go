@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/daemonplan/daemonplan/daemonset/dump"
+	"github.com/daemonplan/daemonplan/internal/testing/gen"
 )
 
 func logLines(n int) string {
@@ -73,9 +74,13 @@ func TestArchiveCutAnywhere(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			withArchive := func(size int) bundle { return bundle{"k8s/state.yaml": liveDaemonSet, "n2/" + tt.name: tt.give[:size]} }
 			for size := tt.first; size <= len(tt.give); size++ {
+				whole := size == len(tt.give) || strings.HasSuffix(tt.name, "tar") && size == len(tt.give)-512 // one empty block marks the end
+				if !whole && size%gen.Stride() != 0 {
+					continue
+				}
 				c := &dump.Cluster{}
 				err := c.Read("bundle", strings.NewReader(withArchive(size).tar(t)))
-				if size == len(tt.give) || strings.HasSuffix(tt.name, "tar") && size == len(tt.give)-512 { // one empty block marks the end
+				if whole {
 					require.NoError(t, err, size)
 					require.Len(t, c.DaemonSets()[0].Objects.Pods, 1)
 					continue

@@ -121,7 +121,7 @@ func TestInvalidFaults(t *testing.T) {
 
 // TestRandomFaults simulates an update and its undo. Both must end by themselves, and pass the audit.
 func TestRandomFaults(t *testing.T) {
-	for seed := range uint64(gen.Seeds(60, 1500)) {
+	for seed := range uint64(gen.Sample(gen.Seeds(60, 1500))) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		oneOf := func(texts ...string) string { return texts[random.IntN(len(texts))] }
 		rate := func() float64 { return []float64{0, 0, 0, 0.1, 0.3, 1}[random.IntN(6)] }

@@ -26,7 +26,7 @@ import (
 // TestAuditSeesEveryChange checks that the audit knows as much as if it read all nodes for each plan.
 func TestAuditSeesEveryChange(t *testing.T) {
 	total := 0
-	for seed := range uint64(gen.Seeds(300, 3000)) {
+	for seed := range uint64(gen.Sample(gen.Seeds(300, 3000))) {
 		s, o := randomRollout(t, seed)
 		if seed%5 == 0 {
 			o.Plan.Policy = readingRecord(o.Plan.Policy)
@@ -35,7 +35,7 @@ func TestAuditSeesEveryChange(t *testing.T) {
 		require.NoError(t, err, "seed %d", seed)
 		total += comparisons
 	}
-	assert.Greater(t, total, 3_000)
+	assert.Greater(t, total, gen.Sample(3_000))
 }
 
 // readingRecord replaces Node by a function whose terms also depend on what the record says about other nodes.
@@ -79,7 +79,7 @@ func TestEvaluationsGrowWithNodes(t *testing.T) {
 // must return the plan of a Compute that evaluates all nodes for each record.
 func TestPlannerFollowsRecord(t *testing.T) {
 	changedPlans := map[string]int{}
-	for seed := range uint64(gen.Seeds(100, 1500)) {
+	for seed := range uint64(gen.Sample(gen.Seeds(100, 1500))) {
 		r := rand.New(rand.NewPCG(seed, 5))
 		s, o := randomRollout(t, seed)
 		o.Work, o.Steer, o.Plan.NoRecord, o.Plan.NoNodeReports = 20+r.IntN(130), false, false, true
@@ -121,9 +121,7 @@ func TestPlannerFollowsRecord(t *testing.T) {
 			s.Now = s.Now.Add(pick(r, 0, 0, 0, 0, 0, 0, 20*time.Second, 2*time.Minute))
 		}
 	}
-	for _, field := range []string{"Awaited", "Chosen", "Failed", "Passed", "Rejected", "Sick", "Stable", "Tolerated"} {
-		assert.Positive(t, changedPlans[field], field)
-	}
+	assert.Empty(t, gen.Missing(changedPlans, "Awaited", "Chosen", "Failed", "Passed", "Rejected", "Sick", "Stable", "Tolerated"))
 }
 
 // withDamage removes some pods, and lets a node become unreachable, because several fields of the record matter only then.

@@ -201,7 +201,7 @@ func randomPolicy(seed uint64) rollout.Policy {
 // TestRandomPolicies simulates random clusters under random policies. Every plan must pass the audit.
 func TestRandomPolicies(t *testing.T) {
 	plans, outcomes := 0, map[simulate.Outcome]int{}
-	for seed := range uint64(gen.Seeds(100, 1000)) {
+	for seed := range uint64(gen.Sample(gen.Seeds(100, 1000))) {
 		c := gen.Make(gen.Bytes(seed), gen.Options{Nodes: 30, Lenient: seed%3 == 0, Rewritten: true})
 		o := simulate.Options{Model: model(seed), Seed: seed, Plan: c.Options, Limit: time.Hour, Work: 20_000}
 		o.Model.NodeLossRate = float64(seed%4) / 10
@@ -229,7 +229,7 @@ func TestRandomSteer(t *testing.T) {
 	blame := []rollout.Policy{{}, policy.Tolerate(intstr.FromInt32(2)), policy.Tolerate(intstr.FromString("20%")), {}}
 	blame[3].Rules.Stages = []*rollout.Stage{{Nodes: intstr.FromInt32(1), Canary: true, PerLabel: corev1.LabelTopologyZone}}
 	plans, outcomes := 0, map[simulate.Outcome]int{}
-	for seed := range uint64(gen.Seeds(100, 1000)) {
+	for seed := range uint64(gen.Sample(gen.Seeds(100, 1000))) {
 		c := gen.Make(gen.Bytes(seed), gen.Options{Nodes: 30, Lenient: seed%3 == 0, Rewritten: true})
 		o := simulate.Options{Model: model(seed), Seed: seed, Plan: c.Options, Limit: time.Hour, Work: 20_000, Steer: true}
 		o.Model.NodeLossRate = float64(seed%4) / 10

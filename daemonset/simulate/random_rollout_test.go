@@ -27,7 +27,7 @@ func TestRandomRolloutsPassTheAudit(t *testing.T) {
 		52847,  // without a record, keepStable must not bring back the pods that the end of the update has deleted
 		612103, // without a record, a removed node that is not tolerated counts for the percentage of a step
 	}
-	for seed := range uint64(gen.Seeds(100, 3000)) {
+	for seed := range uint64(gen.Sample(gen.Seeds(100, 3000))) {
 		seeds = append(seeds, seed)
 	}
 	plans := 0

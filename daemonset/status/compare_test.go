@@ -17,6 +17,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/plantest"
 	"github.com/daemonplan/daemonplan/daemonset/status"
+	"github.com/daemonplan/daemonplan/internal/testing/gen"
 )
 
 // group is a number of equal nodes. Its steps change the objects of one node.
@@ -221,7 +222,7 @@ func TestHeadlineNamesTheDifference(t *testing.T) {
 
 // TestRandomFaultsHaveNoPattern breaks random nodes of clusters with pools, zones and versions. Each difference is a false alarm.
 func TestRandomFaultsHaveNoPattern(t *testing.T) {
-	const clusters = 600
+	clusters := gen.Sample(600)
 	random := rand.New(rand.NewPCG(1, 2)) //nolint:gosec // seeded on purpose
 	alarms, tempting := 0, 0
 	for range clusters {

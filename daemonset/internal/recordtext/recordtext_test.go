@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/daemonplan/daemonplan/daemonset/internal/recordtext"
+	"github.com/daemonplan/daemonplan/internal/testing/gen"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -59,7 +60,7 @@ func change(r *rollout.Record, random *rand.Rand) {
 
 // TestCacheChangesNoResult follows records that change in one field at a time. A write can fail, so some are never parsed.
 func TestCacheChangesNoResult(t *testing.T) {
-	for seed := range uint64(200) {
+	for seed := range uint64(gen.Sample(200)) {
 		random, r := rand.New(rand.NewPCG(seed, 1)), rollout.Record{Version: 1, Attempt: 1}
 		var cache recordtext.Cache
 		for range 50 {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"maps"
 	"os"
-	"runtime/debug"
 	"slices"
 	"strconv"
 	"testing"
@@ -25,7 +24,6 @@ type tally struct {
 
 func (s scenario) measure(tb testing.TB, first, seeds uint64) tally {
 	tb.Helper()
-	defer debug.SetGCPercent(debug.SetGCPercent(800))
 	sum := tally{wrong: map[string][]uint64{}, noise: map[string]int{}}
 	for seed := first; seed < first+seeds; seed++ {
 		r := s.run(tb, seed)

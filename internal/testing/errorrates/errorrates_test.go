@@ -3,6 +3,7 @@ package errorrates_test
 import (
 	"testing"
 
+	"github.com/daemonplan/daemonplan/internal/testing/gen"
 	"github.com/stretchr/testify/require"
 )
 
@@ -62,7 +63,7 @@ func TestBadReleasesStop(t *testing.T) {
 	} {
 		s := scenario{profile: spot, size: 100, rule: test.rule, release: test.give}
 		t.Run(s.String(), func(t *testing.T) {
-			got := s.measure(t, 0, 3)
+			got := s.measure(t, 0, uint64(gen.Sample(3)))
 			require.Empty(t, got.wrong)
 			require.GreaterOrEqual(t, got.harm, got.trials, "the release must reach a working node")
 			require.LessOrEqual(t, got.worstHarm, test.wantAtMost, test.why)

@@ -1,6 +1,7 @@
 package errorrates_test
 
 import (
+	"runtime/debug"
 	"testing"
 
 	"github.com/daemonplan/daemonplan/internal/hashtext"
@@ -8,5 +9,6 @@ import (
 
 func TestMain(m *testing.M) {
 	hashtext.PinForTests()
+	debug.SetGCPercent(800) // the tests make much garbage, and keep little
 	m.Run()
 }

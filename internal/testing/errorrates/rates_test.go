@@ -43,31 +43,31 @@ func (s scenario) ratedSeeds() uint64 {
 	return 20
 }
 
-// isQuickSample is true for each kind of release in one cluster.
+// isQuickSample is true for each kind of release in one cluster. A small run leaves out the kind with the most trials.
 func (s scenario) isQuickSample() bool {
+	if gen.Stride() > 1 && s.release.name == networkFlapsPool.name {
+		return false
+	}
 	if s.release.follows != nil {
 		return s.profile == calm && s.size == 50 && s.rule == steeredOneByOne
 	}
 	return s.profile == calm && s.size == 10 && s.rule == recommended
 }
 
-// TestRates allows no kind of release to be worse than in testdata/rates.txt. It plays each kind in one cluster, and in all
-// with DAEMONPLAN_ALL_SEEDS. DAEMONPLAN_TRACE logs all that happens in the trials of one line:
+// TestRates allows no kind of release to be worse than in testdata/rates.txt. It plays each kind in all clusters with
+// DAEMONPLAN_ALL_SEEDS, and in one with DAEMONPLAN_MORE_SEEDS. Otherwise it plays every fifth kind.
+// DAEMONPLAN_TRACE logs all that happens in the trials of one line:
 //
 //	DAEMONPLAN_TRACE=calm/10/policy/crash go test -v -run TestRates ./internal/testing/errorrates
 func TestRates(t *testing.T) {
-	plays := scenario.isQuickSample
-	traced := os.Getenv("DAEMONPLAN_TRACE")
+	table, traced := ratedScenarios(), os.Getenv("DAEMONPLAN_TRACE")
 	if traced != "" {
-		plays = func(s scenario) bool { return s.String() == traced }
-	} else if gen.Seeds(0, 1) == 1 {
-		plays = func(scenario) bool { return true }
+		table = slices.DeleteFunc(table, func(s scenario) bool { return s.String() != traced })
+	} else if gen.Seeds(0, 1) == 0 {
+		table = gen.SampleOf(slices.DeleteFunc(table, func(s scenario) bool { return !s.isQuickSample() }))
 	}
 	played := scores{}
-	for _, s := range ratedScenarios() {
-		if !plays(s) {
-			continue
-		}
+	for _, s := range table {
 		s.trace = traced != ""
 		sum := s.measure(t, 0, s.ratedSeeds())
 		played[s.String()] = score(fmt.Sprintf("seeds=%d wrong=%d harmed=%d most-harmed=%d", s.ratedSeeds(), sum.trials-sum.correct, sum.harm, sum.worstHarm))

@@ -3,7 +3,6 @@ package errorrates_test
 import (
 	"fmt"
 	"os"
-	"runtime/debug"
 	"slices"
 	"strings"
 	"testing"
@@ -84,18 +83,17 @@ func (c cell) matches(line string) bool {
 // TestMishaps has no noise. It crosses releases with single mishaps, places, moments and clusters, and allows only the cells in
 // testdata/look-alikes.txt to be wrong. No cell may be worse than in testdata/mishaps.txt.
 //
-// It plays a fifth of the table, and all of it with DAEMONPLAN_ALL_SEEDS.
+// It plays the whole table with DAEMONPLAN_ALL_SEEDS, a fifth with DAEMONPLAN_MORE_SEEDS, and otherwise a fifth of that.
 // DAEMONPLAN_CELLS selects cells as a line of look-alikes.txt does, or one by its name. A single cell logs all that happens:
 //
 //	DAEMONPLAN_CELLS='good backend all bake 3 steer plain' go test -v -run TestMishaps ./internal/testing/errorrates
 func TestMishaps(t *testing.T) {
-	defer debug.SetGCPercent(debug.SetGCPercent(800))
 	table, listed := cells(), lookAlikes(t)
 	if line := strings.ReplaceAll(os.Getenv("DAEMONPLAN_CELLS"), "/", " "); line != "" {
 		table = slices.DeleteFunc(table, func(c cell) bool { return !c.matches(line) })
 		require.NotEmpty(t, table, "no cell matches DAEMONPLAN_CELLS")
 	} else if gen.Seeds(0, 1) == 0 {
-		table = thinned(table)
+		table = gen.SampleOf(thinned(table))
 	}
 	wrong, played := 0, scores{}
 	for _, c := range table {

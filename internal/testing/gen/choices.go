@@ -1,18 +1,6 @@
 package gen
 
-import (
-	"encoding/binary"
-	"os"
-)
-
-// Seeds returns how many seeds a property test runs. This is few by default, so that go test is fast. If the
-// environment variable DAEMONPLAN_ALL_SEEDS is set, as in .ci/run, it is all.
-func Seeds(few, all int) int {
-	if os.Getenv("DAEMONPLAN_ALL_SEEDS") != "" {
-		return all
-	}
-	return few
-}
+import "encoding/binary"
 
 // dataLength is enough for the largest case.
 const dataLength = 4096

@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/internal/testing/gen"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
 
@@ -107,5 +108,5 @@ func checkPairs(t *testing.T, runs map[pair]int) {
 	allowed := filter(pairsIn(names), func(p pair) bool { return !slices.Contains(forbidden, p) })
 	rarest := slices.MinFunc(allowed, func(a, b pair) int { return runs[a] - runs[b] })
 	t.Logf("%d fields have %d valid pairs and %d forbidden ones; the rarest is %v, in %d runs", len(names), len(allowed), len(forbidden), rarest, runs[rarest])
-	assert.Empty(t, filter(allowed, func(p pair) bool { return runs[p] == 0 }), "these pairs of fields never occurred")
+	assert.Empty(t, gen.Missing(runs, allowed...), "these pairs of fields never occurred")
 }

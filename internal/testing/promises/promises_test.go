@@ -57,6 +57,7 @@ func TestPromises(t *testing.T) { runSeeds(t, 1000, dice.anySetup, cases) }
 func runSeeds(t *testing.T, quickSeeds int, choose func(dice) *setup, cases []string) map[pair]int {
 	t.Helper()
 	defer debug.SetGCPercent(debug.SetGCPercent(800))
+	quickSeeds = gen.Sample(quickSeeds)
 	first, seeds := number(t, "DAEMONPLAN_FIRST_SEED", 0), number(t, "DAEMONPLAN_SEEDS", gen.Seeds(quickSeeds, 5000))
 	runs, failures, pairs := map[string]int{}, map[string][]int{}, map[pair]int{}
 	for seed := first; seed < first+seeds; seed++ {
@@ -82,7 +83,7 @@ func runSeeds(t *testing.T, quickSeeds int, choose func(dice) *setup, cases []st
 		return nil
 	}
 	t.Logf("runs with each case, of %d: %v", seeds, runs)
-	require.Empty(t, filter(cases, func(name string) bool { return runs[name] == 0 }), "these cases never occurred")
+	require.Empty(t, gen.Missing(runs, cases...), "these cases never occurred")
 	return pairs
 }
 

@@ -21,6 +21,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/daemonplan/daemonplan/examples/dsplan/internal/picture"
+	"github.com/daemonplan/daemonplan/internal/testing/gen"
 )
 
 // rollout simulates an update in three zones.
@@ -81,7 +82,7 @@ const locate = `
 // TestBrowser opens pages with few and with many nodes, in light and in dark colours.
 func TestBrowser(t *testing.T) {
 	b := newBrowser(t)
-	for _, nodes := range []int{20, 5_000} {
+	for _, nodes := range gen.SampleOf([]int{20, 5_000}) {
 		r := rollout(t, nodes)
 		file := pageOf(t, r)
 		for _, scheme := range []string{"light", "dark"} {
