@@ -5,11 +5,13 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/internal/hashtext"
+	"github.com/daemonplan/daemonplan/internal/testing/gen"
 	"github.com/daemonplan/daemonplan/internal/testing/script"
 )
 
 func TestMain(m *testing.M) {
 	hashtext.PinForTests()
+	gen.SaveCollections()
 	m.Run()
 }
 

@@ -77,7 +77,7 @@ func newTimeline(t *testing.T, nodes, budget int, fields string) *timeline {
 // install returns a cluster in which the DaemonSet has no pods yet. The policy is that of the annotations.
 func install(t *testing.T, ds *appsv1.DaemonSet, o daemonset.Options, nodes []string) *timeline {
 	t.Helper()
-	o.Policy = policy.FromAnnotation(policy.Annotation)
+	o.Policy = cachedPolicy()
 	l := &timeline{
 		t: t, options: o, planner: daemonset.NewPlanner(o), nodes: map[string]*corev1.Node{}, pods: map[string]*corev1.Pod{},
 		now:    time.Date(2026, 3, 10, 12, 0, 0, 0, time.UTC),
@@ -300,4 +300,20 @@ func (l *timeline) snapshotNow() daemonset.Snapshot {
 	s := l.planner.Snapshot()
 	s.Now = l.now
 	return s
+}
+
+// cachedPolicy returns policy.FromAnnotation, except that it parses each valid text only once.
+func cachedPolicy() func(*appsv1.DaemonSet) (rollout.Policy, error) {
+	specs := map[string]policy.Spec{}
+	return func(ds *appsv1.DaemonSet) (rollout.Policy, error) {
+		text := ds.Annotations[policy.Annotation]
+		if spec, ok := specs[text]; ok {
+			if p, err := spec.Policy(ds); err == nil {
+				return p, nil
+			}
+		} else if parsed, err := policy.Parse([]byte(text)); err == nil {
+			specs[text] = parsed
+		}
+		return policy.FromAnnotation(policy.Annotation)(ds)
+	}
 }

@@ -79,9 +79,23 @@ const locate = `
 		return [box.left + timeScale(results[0].duration, left, box.width)(arguments[1]), box.top + (lineOf(zone, index) + 0.5) * lineHeight];
 	}`
 
-// TestBrowser opens pages with few and with many nodes, in light and in dark colours.
+// TestBrowser uses one browser for all pages, because each start takes seconds.
 func TestBrowser(t *testing.T) {
 	b := newBrowser(t)
+	defer func() { b.t = t }()
+	for name, check := range map[string]func(*testing.T, *browser){
+		"rollouts": checkRollouts, "search": checkSearch, "phone": checkPhone, "hostile names": checkHostileNames,
+	} {
+		t.Run(name, func(t *testing.T) {
+			b.t = t
+			check(t, b)
+		})
+	}
+}
+
+// checkRollouts opens pages with few and with many nodes, in light and in dark colours.
+func checkRollouts(t *testing.T, b *browser) {
+	t.Helper()
 	for _, nodes := range gen.SampleOf([]int{20, 5_000}) {
 		r := rollout(t, nodes)
 		file := pageOf(t, r)
@@ -113,9 +127,9 @@ func TestBrowser(t *testing.T) {
 	}
 }
 
-// TestSearch checks that users find the events of a node by its name.
-func TestSearch(t *testing.T) {
-	b := newBrowser(t)
+// checkSearch checks that users find the events of a node by its name.
+func checkSearch(t *testing.T, b *browser) {
+	t.Helper()
 	r := rollout(t, 20)
 	b.open(pageOf(t, r), "light", 900, 900)
 	b.run("const i = document.querySelector('input'); i.value = arguments[0]; i.dispatchEvent(new Event('input'))", "node-0007")
@@ -125,17 +139,17 @@ func TestSearch(t *testing.T) {
 	assert.Empty(t, b.consoleLines())
 }
 
-func TestPhone(t *testing.T) {
-	b := newBrowser(t)
+func checkPhone(t *testing.T, b *browser) {
+	t.Helper()
 	b.open(pageOf(t, rollout(t, 60)), "light", 400, 900)
 	requireNarrow(t, b)
 	b.screenshot("phone")
 	assert.Empty(t, b.consoleLines())
 }
 
-// TestHostileNames checks a page with strange names, without a duration, and with a node that needs no pod.
-func TestHostileNames(t *testing.T) {
-	b := newBrowser(t)
+// checkHostileNames checks a page with strange names, without a duration, and with a node that needs no pod.
+func checkHostileNames(t *testing.T, b *browser) {
+	t.Helper()
 	b.open(pageOf(t, hostile(), simulate.Result{DaemonSetRef: daemonset.Ref{Namespace: "demo", Name: "empty"}}), "light", 900, 900)
 	assert.Equal(t, []any{"</title>/</script>{{style.css}}", "demo/empty"}, b.run("return [...document.querySelectorAll('h1')].map((e) => e.textContent)"))
 	assert.Equal(t, []any{"z"}, b.run("return [...document.querySelectorAll('h3')].map((e) => e.textContent)"))
