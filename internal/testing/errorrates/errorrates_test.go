@@ -3,8 +3,9 @@ package errorrates_test
 import (
 	"testing"
 
-	"github.com/daemonplan/daemonplan/internal/testing/gen"
 	"github.com/stretchr/testify/require"
+
+	"github.com/daemonplan/daemonplan/internal/testing/gen"
 )
 
 // storm has so much noise that each kind occurs in a short trial.

@@ -9,6 +9,6 @@ import (
 // It does nothing if benchmarks run, because they must measure the default.
 func SaveCollections() {
 	if flag.Parse(); flag.Lookup("test.bench").Value.String() == "" {
-		debug.SetGCPercent(800)
+		debug.SetGCPercent(400)
 	}
 }
