@@ -122,7 +122,7 @@ func (s *weighed) comesOrGoes() Reason {
 		return ""
 	case !s.exists():
 		return NodeRemoved
-	case s.updated != nil && !s.updated.ready() && s.hasCome(s.startsBy(s.updated)): // the pod is not merely starting
+	case !s.updated.ready() && s.isAtLeast(s.newPod, podExplained): // the pod is not merely starting
 		return ""
 	case s.joinedInAttempt() && s.isWithinDeadline(s.Object.CreationTimestamp.Time):
 		return NodeNew

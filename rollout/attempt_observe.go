@@ -34,11 +34,13 @@ type observed struct {
 	hasTurn bool // the stages let the node update, and it does not wait for Record.PodRemoved
 	reached bool // the attempt can be the cause of a problem on the node
 
-	// These symptoms do not depend on each other, and a node can have several.
-	oldBroken bool   // the outdated pod has had all the time that it gets
-	newBroken bool   // the same for the updated pod
-	sick      bool   // the daemon was broken on the node before the update touched it
-	overdue   Reason // why the update makes no progress on the node, although no pod is broken; usually empty
+	// These fields say what is wrong. A node can have several problems.
+	oldPod    *podTimeline // of the outdated pod
+	newPod    *podTimeline // of the updated pod
+	oldBroken bool         // see hasBrokenOldPod
+	newBroken bool         // see hasBrokenNewPod
+	sick      bool         // the daemon was broken on the node before the update touched it
+	overdue   Reason       // why the update makes no progress on the node, although no pod is broken; usually empty
 	pull      pullProblem
 
 	recheck time.Time // when an answer can change by itself; zero means never
@@ -67,8 +69,10 @@ func (s *observed) observe(in *Input, n *Node, terms *Terms) {
 	s.hasTurn = s.stagesAllow() && !s.lostPodUnrecorded()
 	s.reached = s.isReached()
 
-	s.oldBroken = s.isBroken(s.outdated) || s.oldPodFlaps()
-	s.newBroken = s.isBroken(s.updated)
+	s.oldPod = s.timelineOf(s.outdated, asOld)
+	s.newPod = s.timelineOf(s.updated, asNew)
+	s.oldBroken = s.hasBrokenOldPod()
+	s.newBroken = s.hasBrokenNewPod()
 	s.sick = s.isSick()
 	s.overdue = s.whyOverdue()
 	s.pull = s.findPullProblem()
@@ -286,7 +290,7 @@ func (s *observed) countsFailures() bool { return s.tolerates() || s.attempt.Rul
 func (s *observed) deadline() time.Duration { return s.attempt.Rules.deadline() }
 
 // hasCome reports whether a time is not in the future. If it is, the answer changes then, so the node gets a timer.
-// Rules for one node never compare with now in another way.
+// Rules for one node compare with now only through hasCome and isAtLeast.
 func (s *observed) hasCome(t time.Time) bool {
 	s.recheckAt(t)
 	return !t.After(s.now)

@@ -37,7 +37,7 @@ func (s *observed) sharesOutage() bool {
 	case s.wasSick(): // the pod fails there without an outage too
 		return false
 	}
-	return s.isUnwell(s.updated)
+	return s.hasOutageSymptoms(s.updated, s.newPod)
 }
 
 // isCauseUnclear reports whether no further node may start, until it is known whether the template is to blame.

@@ -55,7 +55,7 @@ func (s *observed) canWitness() bool {
 // isWitness reports whether the old pod has the symptoms of an outage. The node must be able to witness one.
 func (s *observed) isWitness() bool {
 	switch p := s.outdated; {
-	case !s.isUnwell(p):
+	case !s.hasOutageSymptoms(p, s.oldPod):
 		return false
 	case s.restartedInBoot(p):
 		return false
@@ -71,12 +71,17 @@ func (s *observed) restartedInBoot(p *Pod) bool {
 	return UpdatedAt(p.Object).Before(boot) && ReadyChanged(p.Object).Sub(boot) <= outageSpread
 }
 
-// isUnwell reports whether a pod is not ready after its start, or has restarted and was not ready within the last deadline.
-func (s *observed) isUnwell(p *Pod) bool {
-	if restartsOf(p.Object) > 0 {
-		return p.Health == NotReady || !s.hasCome(ReadyChanged(p.Object).Add(s.deadline()))
+// hasOutageSymptoms reports whether a pod looks as if it lacked its backend.
+func (s *observed) hasOutageSymptoms(p *Pod, timeline *podTimeline) bool {
+	switch {
+	case timeline == nil:
+		return false
+	case !hasRun(p.Object): // no backend keeps a container from starting
+		return false
+	case p.ready() && !s.isWithinDeadline(ReadyChanged(p.Object)): // the backend is back, even if the restarts of a new pod still count
+		return false
 	}
-	return p.Health == NotReady && hasRun(p.Object) && (wasEverReady(p.Object) || s.hasCome(UpdatedAt(p.Object).Add(outageSpread)))
+	return s.isAtLeast(timeline, podUnwell)
 }
 
 // podSharesOutage reports whether the updated pod has the symptoms of an outage while old pods do, or within a deadline after that.
@@ -89,7 +94,7 @@ func (s *weighed) podSharesOutage() bool {
 	case s.evidence == failedAnalysis: // no outage excuses a verdict
 		return false
 	}
-	return s.isUnwell(s.updated)
+	return s.hasOutageSymptoms(s.updated, s.newPod)
 }
 
 // outageIsRecent reports whether old pods witness an outage, or did so less than a deadline ago.
@@ -127,13 +132,13 @@ const (
 	restartsAfterWitnessWait = 3
 )
 
-// hasJustFailed reports whether the updated pod had worked, and began to crash a moment ago.
-func (s *weighed) hasJustFailed() bool {
+// hasFreshCrash reports whether the updated pod had worked, and began to crash a moment ago.
+func (s *weighed) hasFreshCrash() bool {
 	if s.why != PodBroken || !s.worksWithNewPod() {
 		return false
 	}
 	pod := s.updated.Object
-	firstChange, changedBefore := s.unsteadySince()
+	firstChange, changedBefore := s.firstFlap()
 	switch restarts := restartsOf(pod); {
 	case changedBefore && ReadyChanged(pod).Sub(firstChange) > outageSpread: // the old pods have had their time
 		return false

@@ -131,7 +131,7 @@ func (s *weighed) countsInProgressFailed() bool {
 	if s.attempt.Rules.MaxFailed == nil || s.evidence == stillSick {
 		return false
 	}
-	return s.newBroken && !s.updated.ready()
+	return !s.updated.ready() && s.isAtLeast(s.newPod, podFailing)
 }
 
 // countProgress returns what the node adds to the Progress of the update. If the pods do not tell whether the node is unavailable, it

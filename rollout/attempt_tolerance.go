@@ -85,7 +85,7 @@ func (a *advance) canTolerate() bool {
 		return false
 	case a.nodes.count(tolerableCanaries) == 0:
 		return true
-	case total > 1: // a second failure, before the release has worked anywhere, is no chance
+	case total > 1: // a second failure, before the release has worked anywhere, is no coincidence
 		return false
 	}
 	// Another node must test the release. A sick one could not show that it is bad.
