@@ -1,41 +1,39 @@
 // Package rollout chooses the nodes that a rolling update changes next.
 //
-// Most users import it for these names, and let package daemonset do the planning:
+// Most users import it to write a [Policy], and let package daemonset do the planning. This policy updates one canary first,
+// and lets busy nodes wait:
 //
-//   - A [Policy] makes an update slower or leaves out nodes. It has two functions, which return the [Terms] of one node and the
-//     [Pace] of the whole update. The package rollout/policy has ready-made policies, which users can also write as YAML.
-//   - [PassedLabel], [FailedLabel] and [RequestLabel] are for programs that give verdicts or act as a gate.
+//	waitIfBusy := func(node *corev1.Node, _ []rollout.Pod, _ time.Time) rollout.Terms {
+//		if node.Labels["busy"] == "true" {
+//			return rollout.Terms{Wait: "Busy"}
+//		}
+//		return rollout.Terms{}
+//	}
+//	p := rollout.All(policy.Canary(1), rollout.Policy{Node: rollout.WithoutRecord(waitIfBusy)})
+//	plan, err := daemonset.Compute(snapshot, daemonset.Options{Policy: policy.ForAll(p)})
 //
-// A sync of package daemonset calls [Input.Evaluate] for each changed node, and adds the results to [Totals]. [Totals.Select]
-// then decides how many nodes can go, and [Totals.Take] says which ones. With a policy, the sync also stores a [Record].
+// The package rollout/policy has the ready-made policies, which users can also write as YAML.
 //
-// [Decide] takes the same steps for all nodes in one call, and stores nothing. The sync does not call it. It serves callers that
-// want only the rolling update of Kubernetes: they describe each node and its pods, and get the pods to delete or create.
+// # Names that you need
 //
-// The rules are those of Kubernetes v1.37.2, and [Input.EmulatedVersion] selects older ones. Kubernetes chooses among
+//   - To write a policy: [Policy], [All] and [WithoutRecord]. One function of a policy gets each [Pod] of a node, and returns its
+//     [Terms]. The other gets the [Progress] of the whole update, and returns its [Pace].
+//   - To read the rollout status in a plan: [Account], [Phase] and [Reason].
+//   - To give verdicts or act as a gate: [PassedLabel], [FailedLabel] and [RequestLabel].
+//   - To update a workload that is no DaemonSet: [Decide], with [Input], [Node] and [Result]. [BudgetFor] and [HealthOf] help
+//     to fill the input. Decide stores nothing between calls.
+//
+// Without a policy, the rules are those of Kubernetes v1.37.2, and [EmulatedVersion] selects older ones. Kubernetes chooses among
 // equal nodes at random, and this package by rank and name.
 //
-// # The code
+// # Names that only the engine needs
 //
-// The files have three layers:
+// The other names are exported for the other packages of this library. They stay compatible, but you can ignore them:
 //
-//   - Files without a prefix have the rules of Kubernetes. [Input.Evaluate] in evaluate.go gives each node a step and a [Limit],
-//     whose list includes the limits of policies. [Totals] count the nodes of each limit, and select.go decides how many can go now.
-//   - The files policy*.go apply the two functions of a [Policy], which have no memory.
-//   - The files attempt*.go apply its [Rules], such as stages and failure limits, which need a [Record].
+//   - [NodeUpdate], [Totals], [Step] and [Limit] let a sync evaluate only the nodes that have changed.
+//   - [Rules] and its parts contain what the ready-made policies ask for.
+//   - [Attempt], [Record] and [Digest] are the memory of a rollout. A policy needs at most [Attempt.IsWayBack], to recognize an undo.
+//   - [Patch], [PullState], and functions such as [BrokenAt] and [Outage] read the status of pods and nodes.
 //
-// The files pod*.go read the status of a pod for all layers. The tests of attempts are in internal/scenarios, because they need whole syncs.
-//
-// In an [Attempt], attempt_observe.go reads a node. The node then answers the five questions in attempt_answers.go, and adds a few
-// details that fit no question. Totals count both. Three things follow from these counts: the next record in attempt_next.go, the
-// nodes that can go in attempt_select.go, and the phase in attempt_account.go.
-//
-// The code of attempts uses these words:
-//
-//   - A revision is on trial until it has worked on most nodes. Then it is trusted, and needs no stages.
-//   - It is the turn of a node if it is a member of the open stage, or of a passed one. A member has baked when its updated
-//     pod has been ready for the bake time.
-//   - A node is untouched while it has only an outdated pod, and reached if the attempt can be the cause of a problem there.
-//   - A pod is broken if it has had all the time that it gets. A node is sick if that was so before the update touched it.
-//   - A node is excused if it is sick, or if Rules.Tolerate covers its failure. It is held while a gate works on it.
+// To change this package, begin with docs/architecture.md in the repository.
 package rollout

@@ -9,9 +9,42 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
+	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/plantest"
 	"github.com/daemonplan/daemonplan/rollout"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
+
+// A policy updates one canary first, and lets busy nodes wait.
+func Example() {
+	v1 := plantest.DaemonSet("demo/agent")
+	v2 := plantest.DaemonSet("demo/agent", plantest.Image("agent:v2"))
+	snapshot := plantest.Snapshot(v2, v1, v2,
+		plantest.Node("a", plantest.Label("busy", "true")), plantest.Pod(v1, "a"),
+		plantest.Node("b"), plantest.Pod(v1, "b"),
+		plantest.Node("c"), plantest.Pod(v1, "c"))
+
+	waitIfBusy := func(node *corev1.Node, _ []rollout.Pod, _ time.Time) rollout.Terms {
+		if node.Labels["busy"] == "true" {
+			return rollout.Terms{Wait: "Busy"}
+		}
+		return rollout.Terms{}
+	}
+	p := rollout.All(policy.Canary(1), rollout.Policy{Node: rollout.WithoutRecord(waitIfBusy)})
+	plan, err := daemonset.Compute(snapshot, daemonset.Options{Policy: policy.ForAll(p)})
+	if err != nil {
+		panic(err)
+	}
+	fmt.Println("delete the pod on", plan.Deletes[0].Node)
+	for _, node := range plan.Nodes {
+		fmt.Println(node.Name, node.Reason)
+	}
+	// Output:
+	// delete the pod on b
+	// a Busy
+	// b Outdated
+	// c CanaryIncomplete
+}
 
 // One of four nodes may be without an available pod. The pod on node d is not available, so its
 // replacement uses the budget, and the other nodes wait.

@@ -121,8 +121,8 @@
 //   - A tainted node gets a new pod only if it recovers, or if the template tolerates the taint, as a network plugin must. Do not delete
 //     its pod: without one, the node leaves the budget as in Kubernetes, unless canary.nodes has chosen it.
 //   - With surge, no budget protects a pod on a node that gets no new one, as in Kubernetes.
-//   - An outage that lasts for a deadline can roll back a good release. tolerateFailed prevents this if untouched nodes share the outage.
-//     After the last stage, nodes whose updated pods differ in age, and have run for a deadline, show an outage too.
+//   - An outage that lasts for a deadline can roll back a good release. That does not happen if enough other nodes share it; see
+//     "Outages" in docs/reference/policy.md.
 //
 // # Policies in Go
 //
