@@ -60,11 +60,10 @@ func causeOf(pod *corev1.Pod) string {
 
 // hasCrashed recognizes a crash while the kubelet does not report CrashLoopBackOff.
 func hasCrashed(pod *corev1.Pod, c *corev1.ContainerStatus) bool {
-	const failingRestarts = 2 // as for maxFailed, under which a single restart is no failure
 	switch {
-	case rollout.PatchOf(pod).Restarts(c) >= failingRestarts:
+	case rollout.PatchOf(pod).Restarts(c) >= kube.CrashLoopRestarts:
 		return true
-	case pod.Labels[PullLabel] != "": // a pull pod always ends with an error, because its command does not exist
+	case pod.Labels[PullLabel] != "": // the command of a pull pod does not exist, so its exit code shows no crash
 		return false
 	}
 	ended := c.State.Terminated

@@ -93,7 +93,7 @@ func (a *attempt) planRequest(plan *Plan, n *node, u *rollout.NodeUpdate) {
 // keepsRequest reports whether the request on a pod stays. Otherwise the plan withdraws it.
 func (a *attempt) keepsRequest(pod *corev1.Pod) bool {
 	switch n := a.index[pod.Spec.NodeName]; {
-	case a.newPod(pod).updated:
+	case a.newPod(pod).updated: // after an undo or a patch, the pod needs no update
 		return false
 	case !a.state.IsRequested(pod): // another attempt has begun, the update has stopped, or the gate was removed
 		return false

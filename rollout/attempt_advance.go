@@ -20,12 +20,12 @@ type advance struct {
 
 func (a *advance) budgetIsFull() bool { return a.usesBudget >= a.in.budget() }
 
-// count returns how many nodes have this entry.
-func (a *advance) count(l list, e entry) int { return a.nodes.byEntry[l][e] }
+// countEntries returns how many nodes have this entry.
+func (a *advance) countEntries(l list, e entry) int { return a.nodes.byEntry[l][e] }
 
 // withEntry returns the nodes that have this entry.
 func (a *advance) withEntry(l list, e entry) []*policyResult {
-	if a.count(l, e) == 0 {
+	if a.countEntries(l, e) == 0 {
 		return nil
 	}
 	return a.with(func(n *answers) bool { return n.entries[l] == e })

@@ -10,7 +10,9 @@ import (
 // expectsPod reports whether Rules.MaxFailed applies to the node, which could get an updated pod and has none.
 func (s *observed) expectsPod() bool {
 	switch {
-	case s.attempt.Rules.MaxFailed == nil, !s.onTrial, s.terms.Exempt: // no failure would count
+	case s.attempt.Rules.MaxFailed == nil, s.terms.Exempt: // no failure would count
+		return false
+	case !s.onTrial: // a trusted revision is not blamed for a missing pod
 		return false
 	case !s.works(), !s.canGetPod(): // the node is the cause
 		return false

@@ -53,7 +53,8 @@ func (a *advance) avoidsBrokenNodes() bool {
 }
 
 // placesOf returns the places of the classes of a node. The first row that matches decides, and further ones break ties.
-// For example, a new node comes last even if it has started, but before other new nodes.
+// A new node that has started has the classes newNode, startedNode and ordinaryNode. It comes last, but before other new nodes.
+// Each list ends with ordinaryNode, so the unused places never decide.
 func (o *classOrder) placesOf(n *policyResult) (places [numClasses]uint8) {
 	// A node that needs the hotfix counts as broken, even between two crashes.
 	needsHotfix := n.isIn(nodesNeedingHotfix)

@@ -118,7 +118,7 @@ func (s *weighed) comesOrGoes() Reason {
 		return ""
 	case s.outdated != nil, s.held: // the update still has work to do there
 		return ""
-	case s.evidence.isAgainst():
+	case s.evidence.isAgainst(): // a failure must stay visible, even on a new or removed node
 		return ""
 	case !s.exists():
 		return NodeRemoved

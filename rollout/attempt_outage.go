@@ -48,7 +48,7 @@ func (t *Totals) isCauseUnclear(a *Attempt) bool {
 	case !a.onTrial(): // an undo must not wait
 		return false
 	}
-	return a.Record.isDisturbed() || t.waitsForWitnesses() || t.nodes.count(podsThatCanKeepNodeDown) > 0
+	return a.Record.hasPodOutage() || t.waitsForWitnesses() || t.nodes.count(podsThatCanKeepNodeDown) > 0
 }
 
 // canKeepNodeDown reports whether the updated pod has errors, and the deadline of its NotReady node has not ended. Either can be

@@ -5,8 +5,8 @@ import "time"
 // This file finds outages in which pods fail on working nodes. A pod that crashes again and again does not show since when.
 // Record.Disturbed therefore has the beginning of such an outage while it lasts, and Record.Recovered has its end.
 
-// isDisturbed reports whether the record has an outage of pods that has not ended.
-func (r *Record) isDisturbed() bool { return !r.Disturbed.IsZero() }
+// hasPodOutage reports whether the record has an outage of pods that has not ended.
+func (r *Record) hasPodOutage() bool { return !r.Disturbed.IsZero() }
 
 // oldPodsShowOutage reports whether Record.Disturbed must be set now. Meanwhile no node starts, and no running new pod fails.
 func (a *advance) oldPodsShowOutage() bool {
@@ -18,7 +18,7 @@ func (a *advance) oldPodsShowOutage() bool {
 		return true
 	case a.nodes.count(nodesWithNewPod) == 0: // there is no new pod to excuse, and the release can be the fix
 		return false
-	case r.isDisturbed(): // the new pods can still follow; if they work for a deadline, the fault is one of the old pods
+	case r.hasPodOutage(): // the new pods can still follow; if they work for a deadline, the fault is one of the old pods
 		return a.isWithinDeadline(r.Disturbed)
 	case a.isWithinDeadline(r.Recovered): // old pods that fail again and again must not block their own fix
 		return false
@@ -80,6 +80,8 @@ func (s *observed) hasOutageSymptoms(p *Pod, timeline *podTimeline) bool {
 		return false
 	case p.ready() && !s.isWithinDeadline(ReadyChanged(p.Object)): // the backend is back, even if the restarts of a new pod still count
 		return false
+	case !p.ready() && !s.hasCome(timeline.unwell.edge): // the pod still starts, so an error is its own, such as a failed pull after an init container
+		return false
 	}
 	return s.isAtLeast(timeline, podUnwell)
 }
@@ -87,7 +89,7 @@ func (s *observed) hasOutageSymptoms(p *Pod, timeline *podTimeline) bool {
 // podSharesOutage reports whether the updated pod has the symptoms of an outage while old pods do, or within a deadline after that.
 func (s *weighed) podSharesOutage() bool {
 	switch {
-	case !s.outageIsRecent() || !s.worksWithNewPod():
+	case !s.podOutageIsRecent() || !s.worksWithNewPod():
 		return false
 	case s.wasSick(), s.evidence.isExcuse(): // the pod fails without an outage too, so the wait would never end
 		return false
@@ -97,10 +99,10 @@ func (s *weighed) podSharesOutage() bool {
 	return s.hasOutageSymptoms(s.updated, s.newPod)
 }
 
-// outageIsRecent reports whether old pods witness an outage, or did so less than a deadline ago.
-func (s *observed) outageIsRecent() bool {
+// podOutageIsRecent reports whether old pods witness an outage, or did so less than a deadline ago.
+func (s *observed) podOutageIsRecent() bool {
 	r := &s.attempt.Record
-	if r.isDisturbed() {
+	if r.hasPodOutage() {
 		return true
 	}
 	return !r.Recovered.IsZero() && s.isWithinDeadline(r.Recovered)
@@ -108,16 +110,16 @@ func (s *observed) outageIsRecent() bool {
 
 // isEvaluatedLater reports whether the updated pod of a working node cannot fail now, because old pods witness an outage.
 func (s *observed) isEvaluatedLater() bool {
-	if !s.attempt.Record.isDisturbed() || !s.worksWithNewPod() {
+	if !s.attempt.Record.hasPodOutage() || !s.worksWithNewPod() {
 		return false
 	}
 	return hasRun(s.updated.Object) // no backend explains a wrong image
 }
 
-// ranDuringDisturbance reports whether a pod existed while old pods witnessed an outage, or within a deadline after that.
-func (s *observed) ranDuringDisturbance(p *Pod) bool {
+// ranDuringPodOutage reports whether a pod existed while old pods witnessed an outage, or within a deadline after that.
+func (s *observed) ranDuringPodOutage(p *Pod) bool {
 	r := &s.attempt.Record
-	if r.isDisturbed() {
+	if r.hasPodOutage() {
 		return true
 	}
 	return !r.Recovered.IsZero() && UpdatedAt(p.Object).Before(r.Recovered.Add(s.deadline()))
@@ -157,5 +159,5 @@ func (t *Totals) waitsForWitnesses() bool {
 	if t.nodes.count(possibleWitnesses) == 0 || t.nodes.count(freshCrashes) == 0 {
 		return false
 	}
-	return t.nodes.count(freshCrashes) == t.nodes.failing()
+	return t.nodes.count(freshCrashes) == t.nodes.againstRelease()
 }

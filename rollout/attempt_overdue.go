@@ -51,8 +51,8 @@ func (s *observed) terminatesTooLong(p Pod) bool {
 
 // flaps reports whether the readiness of the node or its pod has changed again, a deadline after Record.Unsteady noted it.
 func (s *observed) flaps() bool {
-	since, unsteady := s.firstFlap()
-	return unsteady && s.lastChange().After(since.Add(s.deadline()))
+	since, listed := s.firstFlap()
+	return listed && s.lastChange().After(since.Add(s.deadline()))
 }
 
 // oldPodFlaps reports whether an untouched pod is between two moments of readiness that never make it available.

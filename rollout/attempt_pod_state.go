@@ -16,7 +16,7 @@ const (
 	podFine podState = iota
 	// podUnwell means that the pod has had one recent restart, or is briefly unready. From here on, it can witness or share an outage.
 	podUnwell
-	// podExplained means that the pod fails, after an event of its node. From here on, a sick node stays sick.
+	// podExplained means that the pod fails, after an event of its node or an outage. From here on, a sick node stays sick.
 	podExplained
 	// podFailing means that the pod fails. An old pod makes its node sick, and a new one counts against the release.
 	podFailing
@@ -70,10 +70,14 @@ func (s *observed) timelineOf(p *Pod, role podRole) *podTimeline {
 	case p.ready() && restartsOf(p.Object) == 0:
 		return nil
 	}
-	return &podTimeline{unwell: s.whenUnwell(p), fails: s.whenFails(p, role), explained: s.whenExplained(p, role)}
+	unwell, fails := s.whenUnwell(p), s.whenFails(p, role)
+	if unwell.isOver(s.now) && fails.isOver(s.now) { // most pods have a restart from long ago
+		return nil
+	}
+	return &podTimeline{unwell: unwell, fails: fails, explained: s.whenExplained(p, role)}
 }
 
-// whenUnwell returns when a pod is unwell that is not ready or has restarted.
+// whenUnwell returns when a pod is unwell. The pod must be unready, or must have restarted.
 func (s *observed) whenUnwell(p *Pod) period {
 	switch pod := p.Object; {
 	case p.ready():
@@ -171,7 +175,7 @@ func (s *observed) crashedBeforeNode(p *Pod) bool {
 	if p == nil || !s.reportsNotReady() {
 		return false
 	}
-	if s.ranDuringDisturbance(p) { // the backend can still be down, because old pods stop being witnesses when their nodes go down too
+	if s.ranDuringPodOutage(p) { // the backend can still be down, because old pods stop being witnesses when their nodes go down too
 		return false
 	}
 	patch := PatchOf(p.Object)
@@ -183,7 +187,7 @@ func (s *observed) crashedBeforeNode(p *Pod) bool {
 			return false
 		case restarts == 0: // single crashes happen all the time
 			return false
-		case restarts < crashLoopRestarts: // a failing runtime can end a container twice before the kubelet reports the node
+		case restarts < kube.CrashLoopRestarts: // a failing runtime can end a container twice before the kubelet reports the node
 			return crash.FinishedAt.Sub(crash.StartedAt.Time) >= runtimeNoticeTime
 		}
 		return true
@@ -210,3 +214,5 @@ func (p period) contains(t time.Time) bool {
 	}
 	return t.Before(p.edge)
 }
+
+func (p period) isOver(now time.Time) bool { return !p.begins && !p.contains(now) }

@@ -16,7 +16,7 @@ func (t *Totals) stopIfFailed(a *Attempt) {
 		t.pace = t.pace.and(Pace{Partition: AllNodes, Reason: CauseUnclear})
 	case a.Rules.MaxFailed == nil:
 		return
-	case !a.onTrial() && t.nodes.failing() >= a.Rules.MaxFailed.Pods: // an undo that fails too must leave the available pods alone
+	case !a.onTrial() && t.nodes.againstRelease() >= a.Rules.MaxFailed.Pods: // an undo that fails too must leave the available pods alone
 		t.pace.OnlyRepairs = TooManyFailed
 	case len(a.Record.Failed) > 0:
 		stop := Pace{Partition: AllNodes, Reason: TooManyFailed}

@@ -19,7 +19,7 @@ func (s *observed) wasSick() bool { return inSet(s.attempt.Record.Sick, s.digest
 func (s *observed) showsSickness() bool {
 	r := &s.attempt.Record
 	switch {
-	case r.isDisturbed(): // an outage would make working nodes sick, and so excuse a bad release there
+	case r.hasPodOutage(): // an outage would make working nodes sick, and so excuse a bad release there
 		return false
 	case !s.works(): // no pod works on a node that is down, so that alone shows nothing
 		return s.stablePodKeepsNodeDown()

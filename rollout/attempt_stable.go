@@ -39,7 +39,7 @@ func (a *advance) hasDoneHarm() bool {
 	case len(a.next.Failed) > 0:
 		return true
 	}
-	hasBrokenANode := a.count(inTolerated, stays) > 0 // going back would not help nodes that were sick before
+	hasBrokenANode := a.countEntries(inTolerated, stays) > 0 // going back would not help nodes that were sick before
 	return hasBrokenANode && a.nodes.manyExcused()
 }
 
@@ -69,7 +69,9 @@ func (t *Totals) openStageTrialPhase(a *Attempt) Phase {
 	switch {
 	case stage == nil:
 		return ""
-	case r.NoneWaited && r.Passed > 0: // an earlier stage has tested the release, and this one has the last nodes, so it protects none
+	case r.NoneWaited && r.Passed > 0:
+		// An earlier stage has tested the release, and this one has the last nodes, so it protects none.
+		// With Rules.MaxFailed, lacksResult still waits for its bake time.
 		return ""
 	case t.nodes.count(countedNodes) == 0: // all nodes have left; the stage waits for new ones, and NoCanaryNodes would be a false alarm
 		return stage.phase()
@@ -106,7 +108,7 @@ func (s *weighed) isOutdated() bool {
 	switch {
 	case !s.works() || !s.Eligible:
 		return false
-	case s.Missing && !s.hasTurn: // its next pod has the stable template
+	case s.Missing && !s.hasTurn: // until its turn, the node gets a stable pod or none
 		return true
 	}
 	return s.outdated != nil && !s.evidence.isExcuse()

@@ -86,9 +86,9 @@ func (t *Totals) stagePhase(a *Attempt) Phase {
 		return Phase(StillBroken)
 	case untested:
 		return Phase(NoCanaryNodes)
-	case t.nodes.failing() > 0, len(a.Record.Failed) > 0: // also outside the stage, or on a removed node
+	case t.nodes.againstRelease() > 0, len(a.Record.Failed) > 0: // also outside the stage, or on a removed node
 		return a.openStage().phase()
-	case a.Record.isDisturbed(): // failures do not show during an outage
+	case a.Record.hasPodOutage(): // failures do not show during an outage
 		return a.openStage().phase()
 	}
 	return t.membersPhase(a)

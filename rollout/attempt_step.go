@@ -122,12 +122,12 @@ func (s *weighed) finalTerms() Terms {
 	t.Wait = cmp.Or(t.Wait, s.skipped)
 	t.Exempt = s.isExempt() || s.skipped != ""
 	t.UsesBudget = t.UsesBudget || s.held
-	t.Failed = t.Failed || s.countsInProgressFailed()
+	t.Failed = t.Failed || s.addsToFailed()
 	return t
 }
 
-// countsInProgressFailed reports whether the functions of the policy see the node as failed, as they would without a record.
-func (s *weighed) countsInProgressFailed() bool {
+// addsToFailed reports whether the node counts in Progress.Failed, which the functions of a policy read.
+func (s *weighed) addsToFailed() bool {
 	if s.attempt.Rules.MaxFailed == nil || s.evidence == stillSick {
 		return false
 	}

@@ -31,7 +31,7 @@ func (s *weighed) isTolerable() bool {
 		return false
 	case s.evidence == failedAnalysis: // a verdict is about the release
 		return false
-	case s.isUntouched(): // only a pull can have failed, and it has done no harm
+	case s.isUntouched(): // a failed pull has done no harm; a surge pod that is not created always counts
 		return s.hasTolerablePull()
 	case !s.evidence.isAgainst() && !s.isOverdue():
 		return false
@@ -46,7 +46,7 @@ func (s *observed) isReplaceable() bool {
 	switch {
 	case s.updated == nil:
 		return false
-	case !hasRun(s.updated.Object) && kube.NodeProblem(s.updated.Object) != "": // such as a full disk, which this pod cannot have filled
+	case !hasRun(s.updated.Object) && kube.NodeProblem(s.updated.Object) != "": // such as a full disk; if the image is too large, the next canary fails too
 		return true
 	case s.isFirstCanary(): // it can wait days for an approval
 		return s.wentDownLate()
@@ -97,7 +97,7 @@ const (
 	// leastBaseDivisor means that a percentage is of at least a fifth of all nodes. New and broken nodes update before the
 	// release works anywhere, and their number depends on the size of the cluster.
 	leastBaseDivisor = 5
-	// manyNodes is the size from which a bad release takes down more than one node, so that tolerating one does not hide it.
+	// manyNodes is the size from which a bad release usually fails on more than one new or down node. Tolerating one then does not hide it.
 	manyNodes = 20
 )
 

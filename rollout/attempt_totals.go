@@ -97,13 +97,13 @@ func sum[Answer ~uint8](nodes []int, matches func(Answer) bool) (total int) {
 	return total
 }
 
-func (c *counts) updated() int       { return c.byCompletion[nodeUpdated] }
-func (c *counts) incomplete() int    { return sum(c.byCompletion[:], completion.isIncomplete) }
-func (c *counts) failing() int       { return sum(c.byEvidence[:], evidence.isAgainst) }
-func (c *counts) failedPulls() int   { return sum(c.byEvidence[:], evidence.isAboutPull) }
-func (c *counts) members() int       { return sum(c.byStanding[:], standing.isMember) }
-func (c *counts) delayingStage() int { return sum(c.byStanding[:], standing.delaysStage) }
-func (c *counts) spares() int        { return sum(c.byCandidacy[:], candidacy.isSpare) }
+func (c *counts) updated() int        { return c.byCompletion[nodeUpdated] }
+func (c *counts) incomplete() int     { return sum(c.byCompletion[:], completion.isIncomplete) }
+func (c *counts) againstRelease() int { return sum(c.byEvidence[:], evidence.isAgainst) }
+func (c *counts) failedPulls() int    { return sum(c.byEvidence[:], evidence.isAboutPull) }
+func (c *counts) members() int        { return sum(c.byStanding[:], standing.isMember) }
+func (c *counts) delayingStage() int  { return sum(c.byStanding[:], standing.delaysStage) }
+func (c *counts) spares() int         { return sum(c.byCandidacy[:], candidacy.isSpare) }
 
 // A few broken nodes are normal in any cluster: a tenth, or two in a small one.
 const (
@@ -122,7 +122,7 @@ func (c *counts) manyExcused() bool {
 
 // onlyBakes reports whether a member bakes, and the open stage needs nothing but time and verdicts.
 func (c *counts) onlyBakes() bool {
-	return c.byStanding[memberBaking] > 0 && c.byStanding[memberUpdating] == 0 && c.failing() == 0
+	return c.byStanding[memberBaking] > 0 && c.byStanding[memberUpdating] == 0 && c.againstRelease() == 0
 }
 
 // onlyLacksVerdicts reports whether a member needs a verdict, and none needs anything else.

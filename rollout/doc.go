@@ -32,7 +32,8 @@
 //
 //   - [NodeUpdate], [Totals], [Step] and [Limit] let a sync evaluate only the nodes that have changed.
 //   - [Rules] and its parts contain what the ready-made policies ask for.
-//   - [Attempt], [Record] and [Digest] are the memory of a rollout. A policy needs at most [Attempt.IsWayBack], to recognize an undo.
+//   - [Attempt], [Record] and [Digest] are the memory of a rollout. Most policies need at most [Attempt.IsWayBack],
+//     which is true in an undo, and once the revision is stable.
 //   - [Patch], [PullState], and functions such as [BrokenAt] and [Outage] read the status of pods and nodes.
 //
 // To change this package, begin with docs/architecture.md in the repository.

@@ -44,3 +44,7 @@ func WaitOf(c *corev1.ContainerStatus) Wait {
 func HasImage(c *corev1.ContainerStatus) bool {
 	return c.ImageID != "" || c.State.Waiting != nil && c.State.Waiting.Reason == "CreateContainerError"
 }
+
+// CrashLoopRestarts is the number of restarts from which a pod fails without waiting for a deadline. Single crashes happen all
+// the time, and so does a single restart after a reboot.
+const CrashLoopRestarts = 2

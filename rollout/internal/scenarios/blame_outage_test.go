@@ -283,3 +283,19 @@ func TestRecordKeepsTheNewestOutages(t *testing.T) {
 	}
 	require.False(t, l.rollback)
 }
+
+func TestStablePodsThatFailAtTheirStartExcuseNoCanary(t *testing.T) {
+	l := newTimeline(t, 3, 1, production+", keepStable: true")
+	l.release("v2")
+	l.run(2 * time.Minute)
+	statuses := map[string]string{"n00": "ready", "n01": "ready", "n02": "ready", "x1": "CrashLoopBackOff", "x2": "CrashLoopBackOff"}
+	l.status = func(p *corev1.Pod) string { return statuses[p.Spec.NodeName] }
+	l.join("x1")
+	l.join("x2")
+	l.run(2 * time.Minute)
+	require.False(t, l.rollback)
+
+	statuses["n00"] = "crash"
+	l.run(time.Minute)
+	require.True(t, l.rollback)
+}
