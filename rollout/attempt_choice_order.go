@@ -32,7 +32,7 @@ type classOrder [numClasses]canaryClass
 func (a *advance) canaryOrder() classOrder {
 	switch {
 	case a.budgetIsFull() && a.attempt.Rules.Tolerate == nil:
-		// Sick nodes use the budget, so no working node could update. Only an unavailable pod can be replaced.
+		// Sick nodes use the budget, so no working node could update. The release must heal them first, to free the budget.
 		return classOrder{startedNode, sickNode, unlistedSickNode, unreadyNode, brokenNode, ordinaryNode, lastFailureNode, newNode}
 	case a.avoidsBrokenNodes():
 		return classOrder{startedNode, ordinaryNode, brokenNode, unreadyNode, lastFailureNode, sickNode, unlistedSickNode, newNode}
@@ -54,6 +54,7 @@ func (a *advance) avoidsBrokenNodes() bool {
 
 // placesOf returns the places of the classes of a node. The first row that matches decides, and further ones break ties.
 // A new node that has started has the classes newNode, startedNode and ordinaryNode. It comes last, but before other new nodes.
+// A doubt about the node takes precedence over its broken pod, because a canary must show something about the release.
 // Each list ends with ordinaryNode, so the unused places never decide.
 func (o *classOrder) placesOf(n *policyResult) (places [numClasses]uint8) {
 	// A node that needs the hotfix counts as broken, even between two crashes.

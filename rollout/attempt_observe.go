@@ -151,8 +151,8 @@ func (s *observed) isReached() bool {
 // wentDownByItself reports whether the node went down before the attempt could have any effect there.
 func (s *observed) wentDownByItself() bool {
 	if s.chosen {
-		// A stage can choose a node that a bad network plugin has taken down, to test the fix there. If the node stays down,
-		// that must count. Otherwise the stage would drop its member, and try the next node.
+		// A stage relies on this node, so its result must count. For example, the pod of an earlier bad release takes the node
+		// down during this attempt, and the stage tests the fix there. An unreached member would give its place to the next node.
 		return false
 	}
 	return s.downUntouched() || s.downBeforeItsPodRan()

@@ -139,7 +139,8 @@ func (l *loss) isUnlikelyFromRelease(usualAge time.Duration) bool {
 	return (l.age - usualAge).Abs() > outageSpread // a bad release takes its nodes down at the same age
 }
 
-// medianAge returns the usual age of the pods when their nodes went down. Of two in the middle, it is the younger one.
+// medianAge returns the usual age of the pods when their nodes went down. Of two in the middle, it is the younger one,
+// because a young pod is the likelier cause.
 func medianAge(nodes []*policyResult) time.Duration {
 	ages := make([]time.Duration, len(nodes))
 	for i, n := range nodes {

@@ -119,7 +119,7 @@ func (s *observed) whenExplained(p *Pod, role podRole) period {
 }
 
 // nodeGraceEnd returns until when an event of the node explains the failure of a pod. The pod gets a new deadline after each
-// event, because any pod restarts in a reboot. The time is zero if no event can explain the failure.
+// event, because any pod restarts in a reboot. The time is zero, and so long past, if no event can explain the failure.
 func (s *observed) nodeGraceEnd(p *Pod, role podRole) time.Time {
 	event := s.readyChanged() // the node has joined, booted or gone down
 	switch {

@@ -21,8 +21,9 @@ type Rules struct {
 	MaxFailed *FailureLimit // if it is nil, a failing node only uses the budget and keeps its stage open
 	Method    Method
 	// Tolerate leaves out sick nodes, and this number of other failing nodes. A percentage is of the nodes on which the update works,
-	// or of a fifth of all nodes if that is more. It never exceeds that share of all nodes. The share is rounded down, unless the
-	// failures point at their nodes, or these are new or down among at least 20 nodes. If Tolerate is nil, the update waits for all these nodes.
+	// or of a fifth of all nodes if that is more. It is capped at that share of all nodes, rounded down. There is no cap if the
+	// failures point at their nodes, or if these are new or down among at least 20 nodes.
+	// If Tolerate is nil, the update waits for all these nodes.
 	Tolerate *intstr.IntOrString
 
 	Analysis       bool // a stage passes only if the pods of its members have PassedLabel

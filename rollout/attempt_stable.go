@@ -51,7 +51,7 @@ func (t *Totals) trialPhase(a *Attempt) Phase {
 		return ""
 	case !a.Record.HadNodes: // a DaemonSet without nodes must not keep a pipeline waiting
 		return ""
-	case pace.Partition <= 0:
+	case pace.Partition <= 0: // the pace keeps no node back, whatever its reason says
 		return t.openStageTrialPhase(a)
 	case pace.Reason == Paused, pace.Reason == PartitionReached: // the user has yet to let the release go to all nodes
 		return Phase(pace.Reason)

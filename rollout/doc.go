@@ -17,18 +17,18 @@
 // # Names that you need
 //
 //   - To write a policy: [Policy], [All] and [WithoutRecord]. One function of a policy gets each [Pod] of a node, and returns its
-//     [Terms]. The other gets the [Progress] of the whole update, and returns its [Pace].
-//   - To read the rollout status in a plan: [Account], [Phase] and [Reason].
+//     [Terms]. The other gets the [Progress] of the whole update, and returns its [Pace]; [AllNodes] pauses it.
+//   - To read the rollout status in a plan: [Account], [NodeGroup], [Phase] and [Reason].
 //   - To give verdicts or act as a gate: [PassedLabel], [FailedLabel] and [RequestLabel].
-//   - To update a workload that is no DaemonSet: [Decide], with [Input], [Node] and [Result]. [BudgetFor] and [HealthOf] help
-//     to fill the input. Decide stores nothing between calls.
+//   - To update a workload that is no DaemonSet: [Decide], with [Input], [Node], [Result] and the types of their fields.
+//     [BudgetFor] and [HealthOf] help to fill the input. Decide stores nothing between calls.
 //
 // Without a policy, the rules are those of Kubernetes v1.37.2, and [EmulatedVersion] selects older ones. Kubernetes chooses among
 // equal nodes at random, and this package by rank and name.
 //
 // # Names that only the engine needs
 //
-// The other names are exported for the other packages of this library. They stay compatible, but you can ignore them:
+// These names are exported for the other packages of this library. They stay compatible, but you can ignore them:
 //
 //   - [NodeUpdate], [Totals], [Step] and [Limit] let a sync evaluate only the nodes that have changed.
 //   - [Rules] and its parts contain what the ready-made policies ask for.

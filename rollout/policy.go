@@ -35,7 +35,7 @@ func (p Policy) IsZero() bool { return p.Node == nil && p.Update == nil && p.Rul
 // Terms say how one node takes part in an update. The zero value means what Kubernetes does.
 // Exempt without Wait updates the node at once, beyond maxUnavailable.
 type Terms struct {
-	Rank    int       // lower ranks update first; nodes with a rank below zero are canaries
+	Rank    int       // lower ranks update first; with Pace.InOrder, the others wait, and nodes with a rank below zero are canaries
 	Group   string    // Pace.PerGroup limits the nodes with the same group; empty means no group
 	Wait    Reason    // if it is not empty, the node does not start to update, and this is the reason
 	Exempt  bool      // the node uses no budget and needs none, and no other node waits for it; to skip the node, set Wait too, as policy.Skip does

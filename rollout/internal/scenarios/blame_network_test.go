@@ -62,6 +62,7 @@ func TestOutageExcusesNoEarlierCrashLoop(t *testing.T) {
 		{"a daemon that exits with 0", func(c *networkCrash) { c.exitCode = 0 }, true},
 		{"the first crash", func(c *networkCrash) { c.restarts = 0 }, false},
 		{"two quick crashes", func(c *networkCrash) { c.ran = 29 * time.Second }, false},
+		{"two crashes half a minute apart", func(c *networkCrash) { c.ran = 30 * time.Second }, true},
 		{"the node was first", func(c *networkCrash) { c.earlier = -5 * time.Second }, false},
 		{"the same second", func(c *networkCrash) { c.earlier = 0 }, false},
 		{"an unreachable node", func(c *networkCrash) { c.node = corev1.ConditionUnknown }, false},
