@@ -31,8 +31,9 @@ type observed struct {
 	requested         bool                  // the request for the outdated pod applies; that counts as the start of the update
 
 	// These fields say how near the update has come.
-	hasTurn bool // the stages let the node update, and it does not wait for Record.PodRemoved
-	reached bool // the attempt can be the cause of a problem on the node
+	hasTurn   bool // the stages let the node update, and it does not wait for Record.PodRemoved
+	reached   bool // the attempt can be the cause of a problem on the node
+	succeeded bool // the node is as the current template wants it
 
 	// These fields say what is wrong. A node can have several problems.
 	oldPod    *podTimeline // of the outdated pod
@@ -46,9 +47,12 @@ type observed struct {
 	recheck time.Time // when an answer can change by itself; zero means never
 }
 
+// observe fills a zero value.
 func (s *observed) observe(in *Input, n *Node, terms *Terms) {
 	a := in.Attempt
-	*s = observed{Node: n, now: in.Now, desired: in.Desired, terms: terms, attempt: a, stage: a.openStage()}
+	s.Node, s.terms, s.attempt = n, terms, a
+	s.now, s.desired = in.Now, in.Desired
+	s.stage = a.openStage()
 	s.onTrial = s.stage != nil || a.onTrial()
 	for i := range n.Pods {
 		switch p := &n.Pods[i]; {
@@ -68,6 +72,7 @@ func (s *observed) observe(in *Input, n *Node, terms *Terms) {
 
 	s.hasTurn = s.stagesAllow() && !s.lostPodUnrecorded()
 	s.reached = s.isReached()
+	s.succeeded = s.hasSucceeded()
 
 	s.oldPod = s.timelineOf(s.outdated, asOld)
 	s.newPod = s.timelineOf(s.updated, asNew)
@@ -290,7 +295,7 @@ func (s *observed) countsFailures() bool { return s.tolerates() || s.attempt.Rul
 func (s *observed) deadline() time.Duration { return s.attempt.Rules.deadline() }
 
 // hasCome reports whether a time is not in the future. If it is, the answer changes then, so the node gets a timer.
-// Rules for one node compare with now only through hasCome and isAtLeast.
+// Rules for one node use it or isAtLeast for each time that can change their answer.
 func (s *observed) hasCome(t time.Time) bool {
 	s.recheckAt(t)
 	return !t.After(s.now)

@@ -86,6 +86,9 @@ func (s *observed) bakes() bool {
 // firstFlap returns the time of the node in Record.Unsteady. It returns false if there is none, or if it no longer applies.
 func (s *observed) firstFlap() (time.Time, bool) {
 	r := &s.attempt.Record
+	if len(r.Unsteady) == 0 { // the usual case needs no lookup
+		return time.Time{}, false
+	}
 	switch since, listed := r.Unsteady[s.digest]; {
 	case !listed, !s.waitsForAvailablePod():
 		return time.Time{}, false

@@ -54,12 +54,13 @@ func (s *observed) isAtLeast(l *podTimeline, state podState) bool {
 		return state == podFine
 	}
 	answerAt := func(t time.Time) bool { return l.stateAt(t) >= state }
+	answer := answerAt(s.now)
 	for _, t := range [...]time.Time{l.unwell.edge, l.fails.edge, l.explained.edge} {
-		if answerAt(t) != answerAt(s.now) {
+		if t.After(s.now) && answerAt(t) != answer {
 			s.recheckAt(t)
 		}
 	}
-	return answerAt(s.now)
+	return answer
 }
 
 // timelineOf returns the timeline of a pod, which can be nil.
@@ -99,12 +100,12 @@ func (s *observed) whenFails(p *Pod, role podRole) period {
 		return from(kube.Later(BrokenAt(pod, deadline), startGraceEnd(pod, deadline)))
 	case !p.ready():
 		return from(BrokenAt(pod, deadline))
-	case !keepsRestarting(pod):
-		return never()
 	case role == asNew:
 		return before(recoveredAt(pod, deadline))
+	case keepsRestarting(pod): // one deadline is enough, because an old pod can have collected its restarts over months
+		return before(ReadyChanged(pod).Add(deadline))
 	}
-	return before(ReadyChanged(pod).Add(deadline)) // an old pod can have collected its restarts over months
+	return never()
 }
 
 // whenExplained returns when the failure of a pod can follow from an event of its node.

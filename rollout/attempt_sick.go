@@ -24,7 +24,7 @@ func (s *observed) showsSickness() bool {
 	case !s.works(): // no pod works on a node that is down, so that alone shows nothing
 		return s.stablePodKeepsNodeDown()
 	case s.updated != nil: // in an undo, or with a first policy, an old pod has the current revision
-		return s.hasPodFromBeforeAttempt() && s.isAtLeast(s.timelineOf(s.updated, asOld), podFailing)
+		return s.newPod != nil && s.hasPodFromBeforeAttempt() && s.isAtLeast(s.timelineOf(s.updated, asOld), podFailing)
 	case s.outdated != nil:
 		return s.oldPodShowsSickness()
 	}
@@ -67,7 +67,7 @@ func (s *observed) isHealed() bool {
 		return s.works() && s.outdated.available() && !s.isAtLeast(s.oldPod, podExplained)
 	case !s.attempt.isStable(): // the updated pod can fail as late as the old one did, and must not reject the release then
 		return false
-	case !s.hasSucceeded():
+	case !s.succeeded:
 		return false
 	}
 	return !s.isAtLeast(s.newPod, podExplained) && !s.isWithinDeadline(ReadyChanged(s.updated.Object))

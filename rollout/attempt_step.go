@@ -147,11 +147,11 @@ func (s *weighed) countProgress(u *NodeUpdate, result *policyResult) (p Progress
 		p.Outdated = 0
 	}
 	switch {
-	case s.isVacated() && s.hasSucceeded(): // the new template wants no pod there
+	case s.isVacated() && s.succeeded: // the new template wants no pod there
 		u.UsesBudget, p.Unavailable, p.Complete = false, 0, 1
 	case s.waitsToBeAdded(), s.part == noPart && len(s.Pods) == 0, s.isSickAndWaits(): // the update has taken no daemon there
 		u.UsesBudget, p.Unavailable = false, 0
-	case s.part == reachedPart && !s.hasSucceeded(): // Kubernetes forgets a node that a surge pod has taken down
+	case s.part == reachedPart && !s.succeeded: // Kubernetes forgets a node that a surge pod has taken down
 		u.UsesBudget = u.UsesBudget || s.attempt.Rules.LimitDamage
 		if !s.works() { // the pod can still look ready
 			p.Unavailable, p.Complete, p.Pending = 1, 0, 0
