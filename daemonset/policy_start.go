@@ -65,10 +65,12 @@ func (a *attempt) beganWithRevision(r *rollout.Record) bool {
 // confirm what is remembered. Otherwise the oldest pod decides.
 func (a *attempt) findStable() string {
 	last := &a.records.newest
-	remembered := cmp.Or(last.Stable, lastSteered(a.ds.obj))
+	remembered := cmp.Or(last.Stable, lastSteered(a.ds.obj)) // steering without a record has only its condition
 	noAttemptBetween := last.Attempt+1 >= a.revision.Number
 	switch {
-	case remembered == "" || a.isSuperseded(remembered):
+	case remembered == "": // a first policy needs a revision to go back to
+		return a.stableOfPods("")
+	case a.isSuperseded(remembered): // a rollback to it could undo a release that has worked, so it is forgotten
 		return a.stableOfPods("")
 	case last.Stable != "" && noAttemptBetween: // the record has seen every update
 		return remembered
@@ -99,10 +101,11 @@ func (a *attempt) hasOnlyUpdatedPods() bool {
 	return a.outdated == 0 && a.hasPod(func(p *pod) bool { return p.updated })
 }
 
-// stableOfPods returns the revision of the oldest pod. If the pods prove nothing, it returns the remembered one.
+// stableOfPods returns the revision of the oldest pod, because an unfinished update leaves pods of the last finished one.
+// If the pods prove nothing, it returns the remembered revision, which can be empty.
 func (a *attempt) stableOfPods(remembered string) string {
 	switch oldest := a.oldestPod(); {
-	case oldest == nil:
+	case oldest == nil: // there is no pod, or all are updated
 		return remembered
 	case remembered != "" && !oldest.isReady(): // the pod can be of a bad release, and the remembered one has worked
 		return remembered

@@ -137,9 +137,9 @@ func (s *observed) endsRepair() bool { return s.Missing && s.downBefore() && !s.
 // isReached reports whether the attempt can be the cause of a problem on the node. Such a node counts for every limit.
 func (s *observed) isReached() bool {
 	switch {
-	case s.terms.Exempt: // the policy has taken the node out of all limits
+	case s.terms.Exempt: // the user has left out the node, so its problems must not stop the update
 		return false
-	case s.downBefore(): // for example for maintenance
+	case s.downBefore(): // a node in maintenance must not block or reject the release
 		return false
 	case s.waitsToBeAdded(): // the node has no pod on purpose
 		return false
@@ -147,7 +147,7 @@ func (s *observed) isReached() bool {
 		return false
 	case s.updated != nil: // even with a taint, because a node gets one when the new pod takes it down
 		return !s.hasPodFromBeforeAttempt()
-	case s.outdated != nil: // the update has changed nothing yet
+	case s.outdated != nil: // the release has not run there, so it cannot be to blame
 		return false
 	}
 	return s.isBetweenPods()
@@ -164,7 +164,7 @@ func (s *observed) wentDownByItself() bool {
 }
 
 // hasPodFromBeforeAttempt reports whether the updated pod is no work of this attempt. In an undo, most nodes have simply kept
-// their stable pod. A revision on trial answers for all its pods, also for those of its earlier attempts.
+// their stable pod. A revision on trial answers for all its pods, or deploying it again would hide its damage.
 func (s *observed) hasPodFromBeforeAttempt() bool {
 	return !s.onTrial && UpdatedAt(s.updated.Object).Before(s.attempt.Record.Started)
 }

@@ -13,6 +13,7 @@ import (
 
 const (
 	// outageSpread is the time within which one fault shows on all its nodes. Heartbeats and probes are not in step.
+	// With a longer time, unrelated faults would add up to an outage.
 	outageSpread = time.Minute
 	// nodesPerWitness means that an outage needs a tenth of the nodes. In a large cluster, a few always fail by chance.
 	nodesPerWitness = 10
@@ -20,7 +21,8 @@ const (
 	leastSharing = 2
 )
 
-// areEnough reports whether so many witnesses among these nodes show an outage.
+// areEnough reports whether so many witnesses among these nodes show an outage. It takes at least one, or a release would
+// excuse itself once no such node is left.
 func areEnough(witnessing, nodes int) bool {
 	return witnessing > 0 && witnessing*nodesPerWitness >= nodes
 }

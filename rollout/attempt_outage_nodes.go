@@ -92,7 +92,8 @@ func (a *advance) newOutages() (times []time.Time) {
 	return times
 }
 
-// lostTogether returns the largest groups of nodes that went down within outageSpread, oldest first. Groups can overlap.
+// lostTogether returns the largest groups of nodes that went down within outageSpread, oldest first. Groups can overlap,
+// so that an unrelated earlier loss does not split an outage.
 // A part of a group is left out, because it has no further node, and its usual age could make a victim look like a witness.
 func lostTogether(nodes []*policyResult) (groups [][]*policyResult) {
 	slices.SortFunc(nodes, func(x, y *policyResult) int { return x.loss.since.Compare(y.loss.since) })

@@ -74,7 +74,7 @@ func (s *observed) restartedInBoot(p *Pod) bool {
 // hasOutageSymptoms reports whether a pod looks as if it lacked its backend.
 func (s *observed) hasOutageSymptoms(p *Pod, timeline *podTimeline) bool {
 	switch {
-	case timeline == nil:
+	case timeline.staysFine():
 		return false
 	case !hasRun(p.Object): // no backend keeps a container from starting
 		return false

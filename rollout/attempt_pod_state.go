@@ -34,6 +34,8 @@ const (
 // podTimeline says when a pod has which problem, if nothing happens to it or its node. Nil means that the pod stays fine.
 type podTimeline struct{ unwell, fails, explained period }
 
+func (l *podTimeline) staysFine() bool { return l == nil }
+
 // stateAt returns the state of the pod at a time.
 func (l *podTimeline) stateAt(t time.Time) podState {
 	switch {
@@ -50,7 +52,7 @@ func (l *podTimeline) stateAt(t time.Time) podState {
 // isAtLeast reports whether a pod has a state or a worse one now. Like hasCome, it sets a timer for when the answer changes.
 // A change between other states therefore triggers no sync.
 func (s *observed) isAtLeast(l *podTimeline, state podState) bool {
-	if l == nil {
+	if l.staysFine() {
 		return state == podFine
 	}
 	answerAt := func(t time.Time) bool { return l.stateAt(t) >= state }
@@ -72,7 +74,7 @@ func (s *observed) timelineOf(p *Pod, role podRole) *podTimeline {
 		return nil
 	}
 	unwell, fails := s.whenUnwell(p), s.whenFails(p, role)
-	if unwell.isOver(s.now) && fails.isOver(s.now) { // most pods have a restart from long ago
+	if unwell.isOver(s.now) && fails.isOver(s.now) { // the restarts are long ago
 		return nil
 	}
 	return &podTimeline{unwell: unwell, fails: fails, explained: s.whenExplained(p, role)}
@@ -98,7 +100,7 @@ func (s *observed) whenFails(p *Pod, role podRole) period {
 	switch {
 	case !p.ready() && role == asNew: // a first error can go away when the kubelet tries again
 		return from(kube.Later(BrokenAt(pod, deadline), startGraceEnd(pod, deadline)))
-	case !p.ready():
+	case !p.ready(): // a short failure of a probe must not make the node sick, which would excuse a bad release there
 		return from(BrokenAt(pod, deadline))
 	case role == asNew:
 		return before(recoveredAt(pod, deadline))
@@ -163,6 +165,7 @@ func (s *observed) endedWithNode(p *Pod) bool {
 
 // failedLongBeforeNode reports whether a pod keeps restarting, and had been unready for a deadline when its node became NotReady.
 // A network plugin that takes its node down again and again must not get a new deadline each time.
+// A shorter time shows nothing, because a failing node can make its pod unready before it is reported.
 func (s *observed) failedLongBeforeNode(p *Pod) bool {
 	if !s.reportsNotReady() || !keepsRestarting(p.Object) {
 		return false

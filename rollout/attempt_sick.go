@@ -10,6 +10,8 @@ func (s *observed) isSick() bool {
 	if s.showsSickness() {
 		return true
 	}
+	// A node becomes sick only with a failing pod, but stays sick with an explained one. Otherwise a reboot would heal it between
+	// two crashes, and the release would get the blame for the next one.
 	return s.wasSick() && !s.isHealed()
 }
 
@@ -24,7 +26,7 @@ func (s *observed) showsSickness() bool {
 	case !s.works(): // no pod works on a node that is down, so that alone shows nothing
 		return s.stablePodKeepsNodeDown()
 	case s.updated != nil: // in an undo, or with a first policy, an old pod has the current revision
-		return s.newPod != nil && s.hasPodFromBeforeAttempt() && s.isAtLeast(s.timelineOf(s.updated, asOld), podFailing)
+		return !s.newPod.staysFine() && s.hasPodFromBeforeAttempt() && s.isAtLeast(s.timelineOf(s.updated, asOld), podFailing)
 	case s.outdated != nil:
 		return s.oldPodShowsSickness()
 	}
@@ -34,7 +36,7 @@ func (s *observed) showsSickness() bool {
 
 func (s *observed) oldPodShowsSickness() bool {
 	switch {
-	case s.oldPod == nil: // most pods are fine, whatever their revision
+	case s.oldPod.staysFine(): // most pods, whatever their revision
 		return false
 	case !s.hasTrustedHash(s.outdated): // only a revision that works elsewhere can show that the node is the cause
 		return false
@@ -63,7 +65,7 @@ func (s *observed) hasTrustedHash(p *Pod) bool {
 // isHealed reports whether the daemon works on a sick node.
 func (s *observed) isHealed() bool {
 	switch {
-	case s.updated == nil: // a reboot that explains the last crashes is no sign of health
+	case s.updated == nil:
 		return s.works() && s.outdated.available() && !s.isAtLeast(s.oldPod, podExplained)
 	case !s.attempt.isStable(): // the updated pod can fail as late as the old one did, and must not reject the release then
 		return false
