@@ -6,7 +6,7 @@ import (
 )
 
 // An outage is a fault that the release cannot have caused, because nodes without the release get it at the same time. These
-// nodes witness the outage. There are two kinds, and "Outages" in docs/reference/policy.md has an example of each:
+// nodes witness the outage. There are two kinds, and docs/reference/policy.md#outages has an example of each:
 //
 //   - Nodes go down, as a zone does; see attempt_outage_nodes.go.
 //   - Pods fail on working nodes, as they do without their backend; see attempt_outage_pods.go.

@@ -1,15 +1,15 @@
 // Package rollout chooses the nodes that a rolling update changes next.
 //
 // Most users import it to write a [Policy], and let package daemonset do the planning. This policy updates one canary first,
-// and lets busy nodes wait:
+// and busy nodes last:
 //
-//	waitIfBusy := func(node *corev1.Node, _ []rollout.Pod, _ time.Time) rollout.Terms {
+//	busyLast := func(node *corev1.Node, _ []rollout.Pod, _ time.Time) rollout.Terms {
 //		if node.Labels["busy"] == "true" {
-//			return rollout.Terms{Wait: "Busy"}
+//			return rollout.Terms{Rank: 1}
 //		}
 //		return rollout.Terms{}
 //	}
-//	p := rollout.All(policy.Canary(1), rollout.Policy{Node: rollout.WithoutRecord(waitIfBusy)})
+//	p := rollout.All(policy.Canary(1), rollout.Policy{Node: rollout.WithoutRecord(busyLast)})
 //	plan, err := daemonset.Compute(snapshot, daemonset.Options{Policy: policy.ForAll(p)})
 //
 // The package rollout/policy has the ready-made policies, which users can also write as YAML.

@@ -15,7 +15,7 @@ import (
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
 
-// A policy updates one canary first, and lets busy nodes wait.
+// A policy updates one canary first, and busy nodes last.
 func Example() {
 	v1 := plantest.DaemonSet("demo/agent")
 	v2 := plantest.DaemonSet("demo/agent", plantest.Image("agent:v2"))
@@ -24,13 +24,13 @@ func Example() {
 		plantest.Node("b"), plantest.Pod(v1, "b"),
 		plantest.Node("c"), plantest.Pod(v1, "c"))
 
-	waitIfBusy := func(node *corev1.Node, _ []rollout.Pod, _ time.Time) rollout.Terms {
+	busyLast := func(node *corev1.Node, _ []rollout.Pod, _ time.Time) rollout.Terms {
 		if node.Labels["busy"] == "true" {
-			return rollout.Terms{Wait: "Busy"}
+			return rollout.Terms{Rank: 1}
 		}
 		return rollout.Terms{}
 	}
-	p := rollout.All(policy.Canary(1), rollout.Policy{Node: rollout.WithoutRecord(waitIfBusy)})
+	p := rollout.All(policy.Canary(1), rollout.Policy{Node: rollout.WithoutRecord(busyLast)})
 	plan, err := daemonset.Compute(snapshot, daemonset.Options{Policy: policy.ForAll(p)})
 	if err != nil {
 		panic(err)
@@ -41,7 +41,7 @@ func Example() {
 	}
 	// Output:
 	// delete the pod on b
-	// a Busy
+	// a CanaryIncomplete
 	// b Outdated
 	// c CanaryIncomplete
 }

@@ -122,7 +122,7 @@
 //     its pod: without one, the node leaves the budget as in Kubernetes, unless canary.nodes has chosen it.
 //   - With surge, no budget protects a pod on a node that gets no new one, as in Kubernetes.
 //   - An outage that lasts for a deadline can roll back a good release. That does not happen if enough other nodes share it; see
-//     "Outages" in docs/reference/policy.md.
+//     docs/reference/policy.md#outages.
 //
 // # Policies in Go
 //
