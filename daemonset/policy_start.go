@@ -87,7 +87,7 @@ func (a *attempt) isSuperseded(stable string) bool {
 	switch {
 	case a.records.err != nil: // only a working pod can confirm what an older record says
 		return !a.hasPod(func(p *pod) bool { return hashOf(p.obj.Labels) == stable && p.isReady() })
-	case a.records.currentHasRecord: // no user has removed it
+	case a.records.currentHasRecord: // the record of this revision was not removed
 		return false
 	case slices.Contains(a.hashes, stable): // an undo makes no other revision stable
 		return false

@@ -232,9 +232,10 @@ func (s *observed) downBeforeItsPodRan() bool {
 		return false
 	case !s.hasTurn:
 		return true
+	case UpdatedAt(s.updated.Object).Before(r.Opened): // its turn came only afterwards
+		return true
 	}
-	// A pod that the node got in its turn counts, because it can cut off the node before the kubelet reports its start.
-	return UpdatedAt(s.updated.Object).Before(r.Opened)
+	return false // a pod that the node got in its turn can cut off the node before the kubelet reports its start
 }
 
 // readyChanged returns when the node last went down or became ready. The time is zero without a Ready condition.
