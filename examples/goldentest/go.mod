@@ -3,7 +3,7 @@ module github.com/daemonplan/daemonplan/examples/goldentest
 go 1.26.0
 
 require (
-	github.com/daemonplan/daemonplan v0.0.0-20261230004701-deb5c766571f
+	github.com/daemonplan/daemonplan v0.0.0-20261230060030-66940a164284
 	k8s.io/api v0.37.2
 )
 
