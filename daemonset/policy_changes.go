@@ -37,11 +37,12 @@ func sameForAllNodes(a, b *rollout.Record) bool {
 		started, opened, disturbed, recovered                  time.Time
 		stable, previous                                       string
 		promoted, staleApproval, keepStable, failed, pullsFull bool
+		undoing, returning                                     bool
 	}
 	of := func(r *rollout.Record) shared {
 		return shared{
 			r.Attempt, r.Passed, r.Started.UTC(), r.Opened.UTC(), r.Disturbed.UTC(), r.Recovered.UTC(), r.Stable, r.Previous,
-			r.Promoted, r.StaleApproval, r.KeepStable, len(r.Failed) > 0, len(r.PullWaits) >= pulls.MaxWaits,
+			r.Promoted, r.StaleApproval, r.KeepStable, len(r.Failed) > 0, len(r.PullWaits) >= pulls.MaxWaits, r.Undoing, r.Returning,
 		}
 	}
 	return of(a) == of(b) && slices.Equal(a.Rejected, b.Rejected) && slices.Equal(a.UndoneOn, b.UndoneOn) &&

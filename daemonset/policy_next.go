@@ -1,7 +1,9 @@
 package daemonset
 
 import (
+	"maps"
 	"slices"
+	"time"
 
 	"github.com/daemonplan/daemonplan/daemonset/internal/advice"
 	"github.com/daemonplan/daemonplan/rollout"
@@ -16,7 +18,6 @@ import (
 
 // withOrder returns a stored record with the order applied, unless the record has it already. The hash is that of its revision.
 func (a *attempt) withOrder(r rollout.Record, hash string, o order) rollout.Record {
-	beginUndo(&r, hash) // older programs took this step only at the end of the undo
 	if o == (order{}) || o.number <= r.Orders {
 		return r
 	}
@@ -24,12 +25,14 @@ func (a *attempt) withOrder(r rollout.Record, hash string, o order) rollout.Reco
 	wasRejected := slices.Contains(r.Rejected, hash)
 	if o.rejects {
 		if o.hash == hash && !wasRejected { // a second abort, or a late one for another revision, does not end this attempt
-			r.Undone, r.UndoneOn = hash, failedNodes(&r)
+			giveUp(&r, hash)
 			if len(r.Failures) == 0 { // otherwise the failure stays the cause
 				r.Cause = advice.Aborted
 			}
 		}
 		reject(&r, o.hash)
+		r.RejectedReleases = maps.Clone(r.RejectedReleases)
+		delete(r.RejectedReleases, o.hash) // a person's refusal also holds for the next restart
 		return r
 	}
 	if wasRejected && a.sameRelease(hash, o.hash) { // the rejected revision has stayed current, as with steering
@@ -39,20 +42,10 @@ func (a *attempt) withOrder(r rollout.Record, hash string, o order) rollout.Reco
 	return r
 }
 
-// forgetFailures lets an attempt continue after a retry. No pod could clear a failed node that was removed.
-func forgetFailures(r *rollout.Record) {
-	if len(r.Failed) > 0 {
-		r.Retried = true // see wantsRollback
-	}
-	r.Failed, r.Failures = nil, nil
-	r.Undone, r.UndoneOn = "", nil
-	r.Cause = ""
-}
-
 // evaluateNodes evaluates the nodes with the stored record. Every plan begins with it, because the write of the last one can have failed.
 func (a *attempt) evaluateNodes() {
 	cached := a.resumed.Version != 0
-	if !cached || !a.records.running { // a new attempt depends on the pods and the time
+	if !cached || !a.records.running || a.wasUnwatched() || a.beginsRetry() { // these depend on the pods and the time
 		a.resumed = a.firstRecord()
 	}
 	a.early = nil
@@ -62,10 +55,13 @@ func (a *attempt) evaluateNodes() {
 // firstRecord returns the record with which a plan begins: the stored one, or that of a new attempt.
 func (a *attempt) firstRecord() rollout.Record {
 	r := a.records.newest
-	if !a.records.running {
+	if !a.records.running || a.finishedUnwatched() {
 		r = a.newRecord(&r)
 	}
-	beginUndo(&r, a.hashes...) // the stored record can be on an equal revision
+	r.Returning, r.Unwatched = a.ds.restoresStable, false
+	if a.beginsRetry() {
+		r.RetriedAt = planTime(a.now).Truncate(time.Second)
+	}
 	// After a restart of a rejected template, the current revision is either that restart or the stable one; see avoidRejected.
 	restartIsCurrent := a.restarted && !a.ds.restoresStable
 	if restartIsCurrent && !slices.Contains(r.Rejected, a.revision.Hash) {
@@ -84,14 +80,18 @@ func (a *attempt) firstRecord() rollout.Record {
 func (a *attempt) newRecord(last *rollout.Record) rollout.Record {
 	r := rollout.Record{
 		Version: rollout.RecordVersion, Stable: a.findStable(), Previous: last.Previous, Sick: last.Sick,
-		Rejected: last.Rejected, Orders: last.Orders, StaleApproval: a.records.currentHasRecord, KeepStable: last.KeepStable,
+		Rejected: last.Rejected, RejectedReleases: last.RejectedReleases, Orders: last.Orders,
+		StaleApproval: a.records.currentHasRecord, KeepStable: last.KeepStable,
 	}
 	if slices.Contains(r.Rejected, r.Stable) { // findStable can derive a rejected revision from the pods
 		r.Stable = last.Stable
 	}
-	beginUndo(&r, a.hashes...)
+	if r.Stable != last.Stable && a.wasUnwatched() {
+		r.Previous = last.Stable
+	}
+	isUndo := a.goesBack(&r)
+	r.Undoing = isUndo && a.hasUndoLeft(&r)
 	undone, failedOn := a.undoneRelease()
-	isUndo := slices.Contains(a.hashes, r.Stable)
 	switch {
 	case isUndo || a.rejected != "": // until the next release, the status says which revision failed, and where
 		r.Undone, r.UndoneOn = undone, failedOn
@@ -104,7 +104,8 @@ func (a *attempt) newRecord(last *rollout.Record) rollout.Record {
 	r.Opened = a.findStart(&r)
 	if a.canRecord() { // otherwise each plan would begin the attempt again, and excuse the nodes that are down
 		r.Started = r.Opened
-		r.Sick = a.withFullNodes(r.Sick, r.Stable)
+		r.Sick = a.withFullNodes(&r)
+		r.Suspects = a.findSuspects()
 	}
 	return r
 }
@@ -141,26 +142,25 @@ func (a *attempt) storeRecord(plan *Plan) {
 	if a.givesUp {
 		if a.keepsSpec() { // the pods return only after the rejection is stored
 			reject(&r, a.revision.Hash)
-			r.Undone, r.UndoneOn = a.revision.Hash, failedNodes(&r)
+			giveUp(&r, a.revision.Hash)
 		} else {
 			a.planRollback(plan)
 		}
 	}
 	r.Cause = a.nextCause(&r)
-	r.Release = 0
-	if len(r.Rejected) > 0 {
-		r.Release = a.releaseOf(lastRejected(&r))
+	a.noteReleases(&r)
+	if a.givesUp && a.keepsSpec() && a.hasTrustedRelease(&r) {
+		// The release has worked, so its restart has failed for another reason, such as a bad ConfigMap. The next one may try again.
+		r.RejectedReleases[a.revision.Hash] = 0
 	}
 	a.next = r
 	a.planRecord(plan, &a.next)
 }
 
-// beginUndo makes the previous revision stable again if it has one of these hashes. The revision that is undone is then no longer
-// the target of a rollback, and needs its stages again.
-func beginUndo(r *rollout.Record, hashes ...string) {
-	if r.Previous != "" && slices.Contains(hashes, r.Previous) {
-		r.Stable, r.Previous = r.Previous, ""
-	}
+// giveUp ends the attempt of the record, whose revision has this hash.
+func giveUp(r *rollout.Record, hash string) {
+	r.Undone, r.UndoneOn = hash, failedNodes(r)
+	r.Undoing, r.RetriedAt = false, time.Time{}
 }
 
 // reject adds a revision to the rejected ones. If it has just become stable, the revision before it is stable again.

@@ -53,11 +53,21 @@ func (a *attempt) needsPull(n *node, pod *rollout.Pod) bool {
 // revision stable.
 func (a *attempt) undoes() bool { return !a.onTrial() && !a.state.Record.Promoted }
 
+// undoesOn reports whether the update is an undo, and the node has a pod that it takes back.
+func (a *attempt) undoesOn(n *node) bool {
+	isUndone := func(p pod) bool { return slices.Contains(a.state.UndoneHashes, hashOf(p.obj.Labels)) }
+	return a.undoes() && slices.ContainsFunc(n.pods, isUndone)
+}
+
 // pullName returns the name of the pull pod for an outdated pod.
 func (a *attempt) pullName(outdated *corev1.Pod) string {
 	const maxPrefix, hashBytes = 40, 6 // the name then stays within the 63 characters of a host name
 	prefix := strings.TrimRight(fmt.Sprintf("%.*s", maxPrefix, a.ds.ref.Name), ".-")
-	sum := sha256.Sum256([]byte(outdated.Name + " " + string(outdated.UID) + " " + a.revision.Hash))
+	purpose := outdated.Name + " " + string(outdated.UID) + " " + a.revision.Hash
+	if a.isRetry() { // the failed pull pod must not fail the retry
+		purpose += fmt.Sprint(" ", a.records.newest.Orders)
+	}
+	sum := sha256.Sum256([]byte(purpose))
 	return fmt.Sprintf("%s-pull-%x", prefix, sum[:hashBytes])
 }
 
@@ -108,7 +118,7 @@ func (a *attempt) waitsForPull(n *node, pod *rollout.Pod) bool {
 		return true
 	// An undo does not wait for a pull pod that is rejected, refused or overdue, because the bad release would keep running.
 	case state == rollout.PullRejected:
-		return false
+		return !a.undoesOn(n) // a node without that release keeps its pod, because the kubelet can reject the new one too
 	case state == rollout.PullMissing:
 		return a.canRecord() && !a.hasRefusedPull() // only the record can show a refusal
 	case state == rollout.PullRunning:
@@ -139,7 +149,7 @@ func (a *attempt) hasRefusedPull() bool {
 			return false
 		}
 		overdue := !a.now.Before(r.PullWaits[name].Since.Add(pullCreateTimeout))
-		return overdue && a.pullOn(n) == nil
+		return overdue && a.pullOn(n) == nil && r.PullWaits[name].Rejection == "" // a rejected one did appear
 	})
 }
 

@@ -26,9 +26,7 @@ func (a *attempt) nextPullWaits(plan *Plan, lastAwaited time.Time) (map[string]r
 			waits[name] = before[name]
 		}
 	}
-	if !a.undoes() { // an undo needs the list only for hasRefusedPull
-		a.notePullPods(before, waits)
-	}
+	a.notePullPods(before, waits)
 	// Only an entry can show later that the API server has refused a planned pull pod. Almost all of them start at once, though.
 	// To save writes, the list gets only one in each interval.
 	interval := a.deadline()
@@ -68,7 +66,7 @@ func (a *attempt) stillLacksPull(plan *Plan, name string) bool {
 		return true
 	case n == nil || !n.hasOutdatedPod(): // no pod waits for the images any more
 		return false
-	case a.undoes(): // an undo follows only the pull pods that it still tries to create
+	case a.undoesOn(n): // an undo follows only the pull pods that it still tries to create
 		return false
 	case pull != nil:
 		return rollout.PullStateOf(pull) == rollout.PullRejected || awaitsKubelet(pull)
@@ -98,7 +96,7 @@ func (a *attempt) notePullPods(before, waits map[string]rollout.PullWait) {
 			last.Since = planTime(pull.CreationTimestamp.Time)
 		}
 		next, needsEntry := a.nextWait(pull, last)
-		if !needsEntry {
+		if !needsEntry || a.undoesOn(a.index[name]) { // an undo needs the list only for hasRefusedPull
 			continue
 		}
 		if listed {

@@ -2,6 +2,7 @@ package daemonset
 
 import (
 	"cmp"
+	"iter"
 	"maps"
 	"slices"
 	"time"
@@ -12,21 +13,21 @@ import (
 
 // This file finds what the first record of an attempt contains.
 
-// withFullNodes adds the nodes that have no stable pod because none fits. Package rollout finds all other sick nodes by their pods.
-func (a *attempt) withFullNodes(sick []rollout.Digest, stableHash string) []rollout.Digest {
+// withFullNodes adds to Record.Sick the nodes that have no stable pod because none fits. Package rollout finds all other sick nodes by their pods.
+func (a *attempt) withFullNodes(r *rollout.Record) []rollout.Digest {
 	isFull := func(n *node) bool {
 		return len(n.pods) == 0 && n.decision == placement.Suspend && rollout.Outage(n.obj) == nil
 	}
 	if !slices.ContainsFunc(a.nodes, isFull) {
-		return sick
+		return r.Sick
 	}
-	sick = slices.Clone(sick)
-	stable := a.readStable(stableHash).matcher
+	sick := slices.Clone(r.Sick)
+	stable := a.readStable(r.Stable).matcher
 	for _, n := range a.nodes {
 		if !isFull(n) {
 			continue
 		}
-		if stable == nil || stable.Decide(n.obj).ShouldRun() { // a node that only the new template selects has never lacked a stable pod
+		if stable == nil || r.Undoing || stable.Decide(n.obj).ShouldRun() { // a node that only the new template selects has never lacked a stable pod
 			sick = append(sick, rollout.DigestOf(n.name))
 		}
 	}
@@ -72,6 +73,8 @@ func (a *attempt) findStable() string {
 		return a.stableOfPods("")
 	case a.isSuperseded(remembered): // a rollback to it could undo a release that has worked, so it is forgotten
 		return a.stableOfPods("")
+	case a.wasUnwatched():
+		return cmp.Or(a.stableWithoutPolicy(), remembered)
 	case last.Stable != "" && noAttemptBetween: // the record has seen every update
 		return remembered
 	case slices.Contains(a.hashes, remembered): // the revision has worked before, so this is an undo in any case
@@ -86,7 +89,7 @@ func (a *attempt) findStable() string {
 func (a *attempt) isSuperseded(stable string) bool {
 	switch {
 	case a.records.err != nil: // only a working pod can confirm what an older record says
-		return !a.hasPod(func(p *pod) bool { return hashOf(p.obj.Labels) == stable && p.isReady() })
+		return !a.hasPod(func(p *pod) bool { return hashOf(p.obj.Labels) == stable && isReady(p.obj) })
 	case a.records.currentHasRecord: // the record of this revision was not removed
 		return false
 	case slices.Contains(a.hashes, stable): // an undo makes no other revision stable
@@ -107,7 +110,7 @@ func (a *attempt) stableOfPods(remembered string) string {
 	switch oldest := a.oldestPod(); {
 	case oldest == nil: // there is no pod, or all are updated
 		return remembered
-	case remembered != "" && !oldest.isReady(): // the pod can be of a bad release, and the remembered one has worked
+	case remembered != "" && !isReady(oldest.obj): // the pod can be of a bad release, and the remembered one has worked
 		return remembered
 	case oldest.updated: // the template has returned before another update replaced this pod
 		return a.revision.Hash
@@ -116,9 +119,21 @@ func (a *attempt) stableOfPods(remembered string) string {
 	}
 }
 
-// oldestPod returns the oldest pod; nil if it says nothing about the stable revision. Of pods with the same age, that of the older
-// revision is older.
+// oldestPod returns the oldest pod; nil if it says nothing about the stable revision.
 func (a *attempt) oldestPod() *pod {
+	switch {
+	case !a.hasPod(func(p *pod) bool { return !p.updated }): // the age of updated pods does not prove that they work
+		return nil
+	case !a.canRecord() && a.oldPodsOnlyTerminate():
+		// Without a record, each plan asks the pods again. The last old pods must not make their revision stable again, because
+		// keepStable would bring them back on the nodes that the new template excludes.
+		return nil
+	}
+	return a.oldestOf(a.allPods)
+}
+
+// oldestOf returns nil without pods. Of pods with the same age, that of the older revision is older.
+func (a *attempt) oldestOf(pods iter.Seq[*pod]) *pod {
 	revisions := slices.Concat(a.history.old, a.history.withTemplate())
 	slices.SortFunc(revisions, func(a, b *revision) int {
 		return cmp.Or(a.obj.CreationTimestamp.Compare(b.obj.CreationTimestamp.Time), cmp.Compare(a.obj.Revision, b.obj.Revision), compareAge(a, b))
@@ -135,20 +150,10 @@ func (a *attempt) oldestPod() *pod {
 		) < 0
 	}
 	var oldest *pod
-	allUpdated := true
-	for p := range a.allPods {
-		allUpdated = allUpdated && p.updated
+	for p := range pods {
 		if oldest == nil || isOlder(p, oldest) {
 			oldest = p
 		}
-	}
-	switch {
-	case allUpdated: // their age does not prove that they work
-		return nil
-	case !a.canRecord() && a.oldPodsOnlyTerminate():
-		// Without a record, each plan asks the pods again. The last old pods must not make their revision stable again, because
-		// keepStable would bring them back on the nodes that the new template excludes.
-		return nil
 	}
 	return oldest
 }

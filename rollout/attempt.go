@@ -10,18 +10,20 @@ type Attempt struct {
 	Names []string
 	// StableHashes contains Record.Stable, and the hashes of other revisions with an equal template.
 	StableHashes []string
+	// UndoneHashes contains the revisions that an undo takes back. With Record.Returning, these are only the rejected ones.
+	UndoneHashes []string
 	Rules        Rules
 	Record       Record
 }
 
-// IsWayBack reports whether the current revision is the stable one, or the stable one before it. Such an update needs no stage,
+// IsWayBack reports whether the current revision has the stable release, or the stable one before it. Such an update needs no stage,
 // approval or partition. This is true in an undo, and also at the end of a normal update. The result is false for nil.
 func (a *Attempt) IsWayBack() bool {
-	return a != nil && (a.isStable() || slices.Contains(a.Hashes, a.Record.Previous))
+	return a != nil && (a.Record.Undoing || a.isStable() || slices.Contains(a.Hashes, a.Record.Previous))
 }
 
-// onTrial reports whether the current revision has yet to show that it works. Otherwise the revision is trusted, and the rules
-// do not ask whether an undo or a successful update has led there. Only needsPulls tells these two apart.
+// onTrial reports whether the current revision has yet to show that it works. Otherwise the revision is trusted, after a
+// successful update or in an undo. attempt_undo.go says how far that trust goes.
 func (a *Attempt) onTrial() bool { return !a.IsWayBack() }
 
 func (a *Attempt) isStable() bool { return slices.Contains(a.Hashes, a.Record.Stable) }

@@ -56,7 +56,7 @@ func (a *advance) avoidsBrokenNodes() bool {
 // A new node that has started has the classes newNode, startedNode and ordinaryNode. It comes last, but before other new nodes.
 // A doubt about the node takes precedence over its broken pod, because a canary must show something about the release.
 // Each list ends with ordinaryNode, so the unused places never decide.
-func (o *classOrder) placesOf(n *policyResult) (places [numClasses]uint8) {
+func (a *advance) placesOf(o *classOrder, n *policyResult) (places [numClasses]uint8) {
 	// A node that needs the hotfix counts as broken, even between two crashes.
 	needsHotfix := n.isIn(nodesNeedingHotfix)
 	getsHotfixFirst := needsHotfix && o.placeOf(brokenNode) < o.placeOf(ordinaryNode)
@@ -67,6 +67,7 @@ func (o *classOrder) placesOf(n *policyResult) (places [numClasses]uint8) {
 	}{
 		{newNode, n.merits.isNew},
 		{startedNode, n.merits.started},
+		{startedNode, n.isIn(unavailableSuspects) && a.budgetIsFull()}, // no working node can update before it
 		{sickNode, n.entries[inSick] == stays},
 		{unlistedSickNode, n.entries[inSick] == joins},
 		{lastFailureNode, n.merits.failedBefore && !getsHotfixFirst},
@@ -96,7 +97,7 @@ func (a *advance) best(matches func(candidacy) bool) map[Digest][]*policyResult 
 	nodes := a.with(func(n *answers) bool { return matches(n.candidacy) })
 	candidates := make([]candidate, len(nodes))
 	for i, n := range nodes {
-		candidates[i] = candidate{n, order.placesOf(n)}
+		candidates[i] = candidate{n, a.placesOf(&order, n)}
 	}
 	slices.SortFunc(candidates, func(x, y candidate) int {
 		return cmp.Or(

@@ -76,11 +76,13 @@ func (s *weighed) isExempt() bool {
 		return true
 	case s.held: // its gate can have drained the node
 		return false
+	case s.evidence == stillSick:
+		return s.toleratesSickness()
 	}
-	return s.tolerates() && s.evidence.isExcuse()
+	return s.evidence == toleratedFailure
 }
 
-// whySkipped returns why Rules.SkipDown or Rules.SkipIneligible leaves out the node; empty if neither does.
+// whySkipped returns why the update leaves out a node that it has not reached; usually empty.
 func (s *observed) whySkipped() Reason {
 	switch rules := &s.attempt.Rules; {
 	case s.reached: // the update can have taken the node down
@@ -93,6 +95,8 @@ func (s *observed) whySkipped() Reason {
 		return ""
 	case rules.SkipDown && s.isDown():
 		return NodeDown
+	case s.keepsOtherRelease():
+		return Rejected
 	}
 	return ""
 }
@@ -178,7 +182,7 @@ func (s *weighed) whyLeftOut() Reason {
 	case s.terms.Exempt:
 		return cmp.Or(s.terms.Wait, Exempt)
 	}
-	return Misscheduled
+	return cmp.Or(s.skipped, Misscheduled)
 }
 
 func (s *weighed) whyNeedsHelp() Reason {

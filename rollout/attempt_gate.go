@@ -80,7 +80,7 @@ func (s *observed) yieldsGate() bool {
 	switch {
 	case !s.sick || s.attempt.Rules.Method.Gate == "":
 		return false
-	case !s.tolerates(): // the node uses the budget anyway
+	case !s.toleratesSickness(): // the node uses the budget anyway
 		return false
 	case s.held: // the gate has begun
 		return false

@@ -164,9 +164,9 @@ func (s *observed) wentDownByItself() bool {
 }
 
 // hasPodFromBeforeAttempt reports whether the updated pod is no work of this attempt. In an undo, most nodes have simply kept
-// their stable pod. A revision on trial answers for all its pods, or deploying it again would hide its damage.
+// their stable pod. Any other revision answers for all its pods, or deploying it again would hide its damage.
 func (s *observed) hasPodFromBeforeAttempt() bool {
-	return !s.onTrial && UpdatedAt(s.updated.Object).Before(s.attempt.Record.Started)
+	return s.attempt.isStable() && UpdatedAt(s.updated.Object).Before(s.attempt.Record.Started)
 }
 
 // isBetweenPods reports whether the update can have taken the daemon from a node that has at most terminating pods.
@@ -282,8 +282,9 @@ func (s *observed) hasSucceeded() bool {
 	return pairOf(s.Pods).updated.available()
 }
 
+// hasStableHash reports whether an outdated pod has a revision that is expected to work. An undo of the stable revision ends that.
 func (s *observed) hasStableHash(p *Pod) bool {
-	return !p.Updated && slices.Contains(s.attempt.StableHashes, p.hash())
+	return s.onTrial && !p.Updated && slices.Contains(s.attempt.StableHashes, p.hash())
 }
 
 func (p *Pod) hash() string { return p.Object.Labels[appsv1.ControllerRevisionHashLabelKey] }

@@ -36,13 +36,24 @@ type Record struct {
 	Stable   string `json:"stable,omitempty"`   // the hash of the last revision that worked on most nodes
 	Previous string `json:"previous,omitempty"` // the stable revision before it
 
+	// A release is a template without its restart annotations. The record has their digests, because a revision can be deleted.
+	StableRelease    Digest            `json:"stableRelease,omitempty"`
+	PreviousRelease  Digest            `json:"previousRelease,omitempty"`  // unlike Previous, it stays after a restart
+	RejectedReleases map[string]Digest `json:"rejectedReleases,omitempty"` // by hash; zero means that only this revision is rejected
+
+	Undoing   bool `json:"undoing,omitempty"`   // the attempt is an undo, whose new pods have yet to work for a deadline
+	Returning bool `json:"returning,omitempty"` // the template of the DaemonSet is rejected, so its pods return to Stable
+	Unwatched bool `json:"unwatched,omitempty"` // the policy was removed after this record, so it can have missed updates
+
 	Rejected []string `json:"rejected,omitempty"` // the last ten rejected revisions, oldest first; each attempt keeps them
-	Release  Digest   `json:"release,omitempty"`  // of the last rejected template without its restart annotation, because its revision can be deleted
+	Release  Digest   `json:"release,omitempty"`  // for older programs: of the last rejected template without the annotation of kubectl rollout restart
 	Orders   int64    `json:"orders,omitempty"`   // the number of the last order; see OrderAnnotation
-	Retried  bool     `json:"retried,omitempty"`  // a retry came while nodes had failed, so the attempt is not rolled back again
+	Retried  bool     `json:"retried,omitempty"`  // an older program has kept the failed pods in a retry, so the attempt is not rolled back again
 	Undone   string   `json:"undone,omitempty"`   // the release that failed or was rejected, until the next release begins
 	UndoneOn []string `json:"undoneOn,omitempty"` // the names of the first nodes on which it failed, also during the next release
 	Cause    string   `json:"cause,omitempty"`    // why Undone was given up, or else why the first node failed, such as CrashLoopBackOff
+
+	RetriedAt time.Time `json:"retriedAt,omitzero"` // when a retry continued the attempt; the pods that had failed by then count as outdated
 
 	Stages Digest    `json:"stages"`           // of Rules.Stages
 	Passed int       `json:"passed,omitempty"` // the number of passed stages
@@ -63,7 +74,7 @@ type Record struct {
 	Failures map[string]Reason   `json:"failures,omitempty"` // the names of the first nodes of Failed, and why they failed
 
 	Sick      []Digest             `json:"sick,omitempty"`      // nodes on which the daemon was broken before an update; the next attempt keeps them
-	Suspects  []Digest             `json:"suspects,omitempty"`  // nodes whose pod was broken before the undo, until they work or turn out to be sick
+	Suspects  []Digest             `json:"suspects,omitempty"`  // nodes that a release or an undo can have broken, until they work or turn out to be the cause
 	Tolerated []Digest             `json:"tolerated,omitempty"` // failing nodes within Rules.Tolerate, including removed nodes
 	Outages   []time.Time          `json:"outages,omitempty"`   // when many nodes went down together
 	Unsteady  map[Digest]time.Time `json:"unsteady,omitempty"`  // when a pod became ready again, until it is available and has baked
@@ -145,8 +156,10 @@ func (r *Record) Equal(o *Record) bool { //nolint:cyclop // one list of fields, 
 	sameReason := func(a, b Reason) bool { return a == b }
 	return r.Version == o.Version && r.Attempt == o.Attempt && r.Started.Equal(o.Started) &&
 		r.Stable == o.Stable && r.Previous == o.Previous &&
+		r.StableRelease == o.StableRelease && r.PreviousRelease == o.PreviousRelease && maps.Equal(r.RejectedReleases, o.RejectedReleases) &&
+		r.Undoing == o.Undoing && r.Returning == o.Returning && r.Unwatched == o.Unwatched &&
 		slices.Equal(r.Rejected, o.Rejected) && r.Release == o.Release && r.Orders == o.Orders && r.Retried == o.Retried &&
-		r.Undone == o.Undone && slices.Equal(r.UndoneOn, o.UndoneOn) && r.Cause == o.Cause &&
+		r.Undone == o.Undone && slices.Equal(r.UndoneOn, o.UndoneOn) && r.Cause == o.Cause && r.RetriedAt.Equal(o.RetriedAt) &&
 		r.Stages == o.Stages && r.Passed == o.Passed && r.Opened.Equal(o.Opened) && r.HadNodes == o.HadNodes && r.NoneWaited == o.NoneWaited &&
 		sameSet(r.Chosen, o.Chosen) && sameSet(r.Failed, o.Failed) && sameSet(r.Early, o.Early) && sameSet(r.PodRemoved, o.PodRemoved) &&
 		sameMap(r.Pools, o.Pools, sameSet) && sameSet(r.Baked, o.Baked) && sameMap(r.Failures, o.Failures, sameReason) &&

@@ -16,7 +16,7 @@ func (t *Totals) stopIfFailed(a *Attempt) {
 		t.pace = t.pace.and(Pace{Partition: AllNodes, Reason: CauseUnclear})
 	case a.Rules.MaxFailed == nil:
 		return
-	case !a.onTrial() && t.nodes.againstRelease() >= a.Rules.MaxFailed.Pods: // an undo that fails too must leave the available pods alone
+	case t.trustedRevisionFails(a): // an undo that fails too must leave the pods alone that can still work
 		t.pace.OnlyRepairs = TooManyFailed
 	case len(a.Record.Failed) > 0:
 		stop := Pace{Partition: AllNodes, Reason: TooManyFailed}
@@ -30,13 +30,13 @@ func (t *Totals) stopIfFailed(a *Attempt) {
 // allowFirst decides about nodes without a pod and held nodes, before the other nodes can use their quotas.
 func (t *Totals) allowFirst(in *Input, q *quotas) {
 	t.readBaking()
-	if t.needStep(LimitReached, limitLast) {
+	if t.needStep(LimitReached, limitRiskyRepair, limitLast) {
 		disrupted := t.nodes.count(disruptedNodes)
 		q.afterReached = t.budgetOf(in.budget()-disrupted, disrupted, func(b *bucket) int { return b.disrupted })
 	}
 	t.gates = stricter(max(in.budget(), 1), t.pace.Budget) - t.nodes.count(heldNodes)
 	// A broken pod can need a request, unless its node is left out.
-	t.yields = t.nodes.count(brokenOldPods) > 0 && t.needStep(LimitPolicy, limitHeld, LimitRepair, LimitEarly)
+	t.yields = t.nodes.count(brokenOldPods) > 0 && t.needStep(LimitPolicy, limitHeld, LimitRepair, limitRiskyRepair, LimitEarly)
 	for _, b := range t.buckets {
 		t.allow(b, LimitMissing, t.rankQuota(q, b))
 		if t.allow(b, LimitRequested, q.forReserved.group(b.group), &q.forReserved.all) > 0 {
@@ -53,6 +53,7 @@ func (t *Totals) allowLast(a *Attempt, q *quotas) (repeatedPulls int) {
 		return 0
 	}
 	for _, b := range t.buckets {
+		t.allowRiskyRepairs(a, q, b)
 		t.allow(b, LimitReached, t.rankQuota(q, b), &q.ordinary, q.afterReached.group(b.group), &q.afterReached.all)
 	}
 	t.allowOutOfTurn(a, q)

@@ -88,6 +88,8 @@ func (s *observed) isStillSick() bool {
 		return false
 	case s.overdue != "", s.isCreateLate():
 		return true
+	case s.succeeded && s.updated != nil && s.hasPodFromBeforeAttempt(): // no update depends on this pod, so its past restarts are no problem
+		return false
 	}
 	return s.isAtLeast(s.newPod, podExplained)
 }
@@ -104,4 +106,10 @@ func (s *observed) hasSickOldPod() bool {
 }
 
 // isSickAndWaits reports whether a sick node is outside the budget before the update touches it. The account names it already.
-func (s *observed) isSickAndWaits() bool { return s.tolerates() && s.hasSickOldPod() && !s.held }
+func (s *observed) isSickAndWaits() bool {
+	return s.hasSickOldPod() && s.toleratesSickness() && !s.held
+}
+
+// toleratesSickness reports whether the node is outside the budget if it is sick. A suspect is not, or each failed undo would let
+// the next release break more nodes.
+func (s *observed) toleratesSickness() bool { return s.tolerates() && !s.isSuspect() }

@@ -34,6 +34,8 @@ func (a *advance) hasDoneHarm() bool {
 	switch {
 	case a.attempt.isRejected():
 		return true
+	case !a.attempt.onTrial():
+		return a.trustedRevisionFails(a.attempt)
 	case !a.attempt.canGoBack():
 		return false
 	case len(a.next.Failed) > 0:

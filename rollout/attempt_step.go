@@ -31,7 +31,7 @@ func (s *weighed) limitStep(u *NodeUpdate) {
 	case s.lacksPodBehindGate():
 		u.Limit = LimitNone
 	case s.needsRepair() && !s.yieldsGate():
-		u.Limit = LimitRepair
+		u.Limit = s.repairLimit()
 	case s.skipped != "" && !s.endsRepair():
 		u.wait(s.skipped)
 	case !s.hasTurn:
@@ -104,6 +104,8 @@ func (s *observed) needsRepair() bool {
 		return false
 	case s.onTrial: // the node cannot recover while it has a bad network plugin
 		return s.isDown() && s.oldBroken && !s.expectsRecovery()
+	case s.keepsOtherRelease():
+		return false
 	case !s.outdated.available(): // an undo replaces such pods first
 		return true
 	}
@@ -151,6 +153,8 @@ func (s *weighed) countProgress(u *NodeUpdate, result *policyResult) (p Progress
 		u.UsesBudget, p.Unavailable, p.Complete = false, 0, 1
 	case s.waitsToBeAdded(), s.part == noPart && len(s.Pods) == 0, s.isSickAndWaits(): // the update has taken no daemon there
 		u.UsesBudget, p.Unavailable = false, 0
+	case s.sick && s.isSuspect() && s.works() && !s.evidence.isFor(): // the pod can be available between two crashes
+		u.UsesBudget = true
 	case s.part == reachedPart && !s.succeeded: // Kubernetes forgets a node that a surge pod has taken down
 		u.UsesBudget = u.UsesBudget || s.attempt.Rules.LimitDamage
 		if !s.works() { // the pod can still look ready

@@ -59,6 +59,8 @@ const (
 	limitLast // the node is sick, and waits while working nodes can get a request
 	limitPull // the node is tolerated and only gets another pull pod, so it waits only while the update is stopped
 
+	limitRiskyRepair // as LimitRepair, but the outdated pod can recover, so it needs the budget until the undo works on a node
+
 	numLimits
 )
 

@@ -1,6 +1,9 @@
 package rollout
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // policyResult is what a policy says about one node.
 type policyResult struct {
@@ -95,5 +98,5 @@ func (u *NodeUpdate) Terms() Terms {
 
 // leavesIneligible reports whether the step deletes a pod from an ineligible node, and the policy can prevent that.
 func (u *NodeUpdate) leavesIneligible() bool {
-	return u.policy != nil && !u.policy.eligible && u.Limit != LimitNone && u.Limit != LimitRepair && u.Limit != LimitRequested
+	return u.policy != nil && !u.policy.eligible && !slices.Contains([]Limit{LimitNone, LimitRepair, limitRiskyRepair, LimitRequested}, u.Limit)
 }

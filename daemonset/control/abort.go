@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"regexp"
-	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -136,9 +135,9 @@ func stableRevision(o *daemonset.Objects, plan *daemonset.Plan) (*appsv1.Control
 		return nil, refusal.New("the stable revision is unknown, because no readable record names one; " + undo)
 	case r.IsRejected(): // the plan can be for the stable revision, but the template is not
 	case r.WayBack && r.Phase == rollout.Phase(rollout.Paused):
-		return nil, refusal.Errorf("the stable revision %s is already current; to let its pods return, resume the update", r.Stable)
-	case r.Stable == plan.Revision.Hash, slices.Contains(plan.EqualHashes, r.Stable):
-		return nil, refusal.Errorf("the stable revision %s is already current, and the phase is %s; to go back further, %s", r.Stable, r.Phase, undo)
+		return nil, refusal.Errorf("the stable revision %s is already current; to let its pods return, resume the update", plan.Revision.Hash)
+	case r.WayBack:
+		return nil, refusal.Errorf("the stable revision %s is already current, and the phase is %s; to go back further, %s", plan.Revision.Hash, r.Phase, undo)
 	}
 	if revision := revisionWith(o, r.Stable); revision != nil {
 		return revision, nil

@@ -3,6 +3,7 @@ package steer
 import (
 	"crypto/sha256"
 	"fmt"
+	"slices"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -25,7 +26,7 @@ const (
 	// the rollout can forget.
 	//
 	// It shows Options.Record.
-	Recorded appsv1.DaemonSetConditionType = "Recorded"
+	Recorded appsv1.DaemonSetConditionType = condition.Recorded
 )
 
 // ProgramAnnotation is an annotation of a DaemonSet. Users set it only if several programs could steer the DaemonSet, to select one
@@ -65,7 +66,7 @@ func HandBack(ds *appsv1.DaemonSet, now time.Time) Decision {
 	if ds.Spec.UpdateStrategy.Type != appsv1.OnDeleteDaemonSetStrategyType {
 		effect = "The DaemonSet controller replaces outdated pods now."
 	}
-	text := condition.Text{Reason: "HandedBack", Message: cause + effect, Since: now}
+	text := condition.Text{Reason: condition.HandedBack, Message: cause + effect, Since: now}
 	return Decision{
 		Plan: daemonset.Plan{
 			DaemonSetRef: daemonset.Ref{Namespace: ds.Namespace, Name: ds.Name, UID: ds.UID},
@@ -78,7 +79,7 @@ func HandBack(ds *appsv1.DaemonSet, now time.Time) Decision {
 }
 
 // report adds the changed conditions, and an event if the phase or its message has changed.
-func (d *Decision) report(ds *appsv1.DaemonSet, o *Options, now time.Time) {
+func (d *Decision) report(ds *appsv1.DaemonSet, plan *daemonset.Plan, o *Options, now time.Time) {
 	if d.Phase == OtherProgram && (ds.Annotations[ProgramAnnotation] != "" || showsProblem(ds, OtherProgram)) {
 		return // the selected program reports its phase, or one of the two programs has reported the problem already
 	}
@@ -89,7 +90,7 @@ func (d *Decision) report(ds *appsv1.DaemonSet, o *Options, now time.Time) {
 	if d.Phase == OtherProgram {
 		return
 	}
-	for _, c := range [...]appsv1.DaemonSetCondition{d.steered(ds, o.Program, now), recorded(o, now)} {
+	for _, c := range [...]appsv1.DaemonSetCondition{d.steered(ds, o.Program, now), recorded(ds, plan, o, now)} {
 		if !condition.IsSet(ds, c) {
 			d.Conditions = append(d.Conditions, c)
 		}
@@ -110,7 +111,11 @@ func (d *Decision) steered(ds *appsv1.DaemonSet, program string, now time.Time) 
 // noRecord is the reason of the condition Recorded without Options.Record.
 const noRecord = "NoRecord"
 
-func recorded(o *Options, now time.Time) appsv1.DaemonSetCondition {
+func recorded(ds *appsv1.DaemonSet, plan *daemonset.Plan, o *Options, now time.Time) appsv1.DaemonSetCondition {
+	writes := func(c daemonset.RevisionChange) bool { return c.Op != daemonset.DeleteRevision }
+	if o.Record && condition.MissedUpdates(ds) && slices.ContainsFunc(plan.Revisions, writes) { // only this condition shows that the stored record is out of date
+		return condition.Of(ds, Recorded)
+	}
 	text := condition.Text{Reason: "Recorded", Message: "The current ControllerRevision has the record of the rollout.", Since: now}
 	if !o.Record {
 		text.Reason = noRecord

@@ -78,7 +78,7 @@ func Decide(ds *appsv1.DaemonSet, plan daemonset.Plan, now time.Time, o Options)
 		}
 	}
 	d.Phase = Phase(d.Plan.Rollout.Phase)
-	d.report(ds, &o, now)
+	d.report(ds, &plan, &o, now)
 	for _, e := range plan.Events {
 		if e.Reason == daemonset.EventUnknownTemplateFields && len(d.Plan.Events) > 0 { // only with a change, or each sync would repeat it
 			d.Plan.Events = append(d.Plan.Events, e)

@@ -86,15 +86,27 @@ func (s *Situation) stoppedMessage() string {
 
 // returnMessage says how far the return from a rejected template is. The arguments are what the phase of the return needs.
 func (s *Situation) returnMessage(text string, next Step) (string, Step) {
+	pods, remedy := "The pods", plain.Words(s.remedy(), s.undoHint())
+	if s.count(rollout.Rejected) > 0 {
+		pods = "The other pods"
+	}
 	switch {
 	case s.Phase == rollout.Complete:
-		return "The pods have the stable revision " + s.Hash + ". " + s.remedy(), s.retry()
+		return pods + " have the stable revision " + s.Hash + ". " + remedy, s.retry()
 	case s.stableFails():
 		return "Pods of the stable revision " + s.Hash + " fail too, so the return can stop. " + checkReferences + " " + s.remedy(), s.retry()
 	case s.Phase == rollout.Updating:
-		return "The pods return to the stable revision " + s.Hash + ". " + s.remedy(), s.retry()
+		return pods + " return to the stable revision " + s.Hash + ". " + remedy, s.retry()
 	}
-	return s.remedy() + " The return to the stable revision " + s.Hash + " waits. " + text, next
+	return remedy + " The return to the stable revision " + s.Hash + " waits. " + text, next
+}
+
+// undoHint names the stable revision. The return has made it the newest one, so kubectl would choose the rejected one, and do nothing.
+func (s *Situation) undoHint() string {
+	if s.CustomResource {
+		return ""
+	}
+	return fmt.Sprintf("A rollout undo needs --to-revision=%d.", s.Number)
 }
 
 func (s *Situation) retry() Step {

@@ -148,6 +148,8 @@ func (s *Situation) whyLeftOut(reason rollout.Reason) string {
 	switch reason {
 	case rollout.Sick:
 		return "Sick: the daemon was broken there before the update, and still is"
+	case rollout.Rejected:
+		return "Rejected: the pod has another release than the rejected one, so it stays"
 	case rollout.Tolerated:
 		if s.Method.PrePull {
 			return "Tolerated: the daemon or its pull does not work there, within tolerateFailed"

@@ -15,7 +15,14 @@ const (
 	Steered appsv1.DaemonSetConditionType = "Steered"
 	// NoRevision is its reason before an update is complete. The API server would keep the old reason instead of an empty one.
 	NoRevision = "None"
+	// Recorded is another condition of that package.
+	Recorded appsv1.DaemonSetConditionType = "Recorded"
+	// HandedBack is the reason of all its conditions after a hand-back.
+	HandedBack = "HandedBack"
 )
+
+// MissedUpdates reports whether steering has handed the DaemonSet back, and has stored no record since.
+func MissedUpdates(ds *appsv1.DaemonSet) bool { return Of(ds, Recorded).Reason == HandedBack }
 
 // Of returns a condition of the DaemonSet, or an empty one.
 func Of(ds *appsv1.DaemonSet, t appsv1.DaemonSetConditionType) appsv1.DaemonSetCondition {

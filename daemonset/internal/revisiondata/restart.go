@@ -3,14 +3,48 @@ package revisiondata
 import (
 	"bytes"
 	"encoding/json"
+	"maps"
+	"strings"
 )
 
 // RestartedAt is the template annotation of kubectl rollout restart. Applying a manifest does not remove it.
 const RestartedAt = "kubectl.kubernetes.io/restartedAt"
 
-// WithoutRestart returns data that is equal for templates that differ at most in RestartedAt. It keeps the fields that the Go types
+// isRestart reports whether a program writes the time to this template annotation, only to get new pods. Many copy the name from
+// kubectl, as the Vault Secrets Operator does. A checksum is no restart, because the new configuration can be a fix.
+func isRestart(key string) bool {
+	const rancher, onePassword = "cattle.io/timestamp", "operator.1password.io/last-restarted"
+	name := key[strings.LastIndex(key, "/")+1:]
+	return name == "restartedAt" || name == "restarted-at" || key == rancher || key == onePassword
+}
+
+// WithoutRestart returns data that is equal for templates that differ at most by restarts. It keeps the fields that the Go types
 // lack, and returns nil for invalid data. Records contain a digest of the result, so its form must not change.
-func WithoutRestart(raw []byte) []byte {
+func WithoutRestart(raw []byte) []byte { return withoutAnnotations(raw, isRestart) }
+
+// WithoutRestartedAt is WithoutRestart for RestartedAt alone, as rollout.Record.Release needs it.
+func WithoutRestartedAt(raw []byte) []byte {
+	return withoutAnnotations(raw, func(key string) bool { return key == RestartedAt })
+}
+
+// Restarts returns the restart annotations of a template. There are none in invalid data.
+func Restarts(raw []byte) map[string]string {
+	var data struct {
+		Spec struct {
+			Template struct {
+				Metadata struct{ Annotations map[string]string }
+			}
+		}
+	}
+	if json.Unmarshal(raw, &data) != nil {
+		return nil
+	}
+	annotations := data.Spec.Template.Metadata.Annotations
+	maps.DeleteFunc(annotations, func(key, _ string) bool { return !isRestart(key) })
+	return annotations
+}
+
+func withoutAnnotations(raw []byte, matches func(key string) bool) []byte {
 	var document genericDocument
 	decoder := json.NewDecoder(bytes.NewReader(raw))
 	if decoder.UseNumber(); decoder.Decode(&document) != nil || document.Spec.Template == nil {
@@ -18,7 +52,8 @@ func WithoutRestart(raw []byte) []byte {
 	}
 	metadata, _ := document.Spec.Template["metadata"].(map[string]any)
 	annotations, _ := metadata["annotations"].(map[string]any)
-	if delete(annotations, RestartedAt); len(annotations) == 0 {
+	maps.DeleteFunc(annotations, func(key string, _ any) bool { return matches(key) })
+	if len(annotations) == 0 {
 		delete(metadata, "annotations")
 	}
 	pruneNulls(document.Spec.Template)

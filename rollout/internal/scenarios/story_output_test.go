@@ -33,7 +33,7 @@ func (s *story) describe(plan daemonset.Plan) string {
 		rest.Message, rest.Next = "", daemonset.NextStep{}
 		line("account", compact(rest, "phase", "message", "method", "stages", "steered", "leftOut", "needHelp"))
 	}
-	line("record", compact(s.recordAfter(plan), "version", "stages", "release"))
+	line("record", compact(s.recordAfter(plan), "version", "stages", "release", "stableRelease", "previousRelease", "rejectedReleases"))
 	for _, w := range plan.Warnings {
 		line("warning", string(w.Reason))
 	}

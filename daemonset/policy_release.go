@@ -1,0 +1,146 @@
+package daemonset
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/daemonplan/daemonplan/daemonset/internal/revisiondata"
+	"github.com/daemonplan/daemonplan/rollout"
+)
+
+// A release is a template without its restart annotations. This file recognizes the stable, the previous and the rejected ones.
+
+// sameRelease reports whether two revisions differ at most by a restart.
+func (a *attempt) sameRelease(x, y string) bool {
+	if x == y {
+		return true
+	}
+	release := a.releaseOf(x)
+	return release != 0 && release == a.releaseOf(y)
+}
+
+// releaseOf returns the digest of the release of a revision. It is zero if the revision is deleted, and the record lacks it.
+func (a *attempt) releaseOf(hash string) rollout.Digest {
+	switch r := &a.records.stored; {
+	case hash == "":
+		return 0
+	case hash == r.Stable && r.StableRelease != 0:
+		return r.StableRelease
+	case r.RejectedReleases[hash] != 0:
+		return r.RejectedReleases[hash]
+	case hash == lastRejected(r) && a.history.dataOf(hash) == nil: // older programs stored only this digest, with other restarts in it
+		if current := a.history.dataOf(a.revision.Hash); r.Release == digestOf(revisiondata.WithoutRestartedAt(current)) {
+			return digestOf(revisiondata.WithoutRestart(current))
+		}
+		return r.Release
+	}
+	return digestOf(revisiondata.WithoutRestart(a.history.dataOf(hash)))
+}
+
+// digestOf is zero without data.
+func digestOf(data []byte) rollout.Digest {
+	if data == nil {
+		return 0
+	}
+	return rollout.DigestOf(string(data))
+}
+
+// dataOf returns nil if no revision has the hash.
+func (h *history) dataOf(hash string) []byte {
+	if h.create != nil && hash == h.current.Hash {
+		return h.create.Data.Raw
+	}
+	for _, r := range slices.Concat(h.old, h.withTemplate()) {
+		if r.hash == hash {
+			return r.obj.Data.Raw
+		}
+	}
+	return nil
+}
+
+// trustedReleases returns the digests for Stable and Previous of a record that follows the stored one.
+func (a *attempt) trustedReleases(r *rollout.Record) (stable, previous rollout.Digest) {
+	last := &a.records.stored
+	stable = a.releaseOf(r.Stable)
+	previousWasRejected := r.Previous != last.Previous && r.Stable == last.Stable
+	if stable == last.StableRelease && !previousWasRejected { // a restart does not make the release before it older
+		return stable, last.PreviousRelease
+	}
+	return stable, a.releaseOf(r.Previous)
+}
+
+// hasTrustedRelease reports whether the current revision differs from the stable or the previous one at most by a restart.
+func (a *attempt) hasTrustedRelease(r *rollout.Record) bool {
+	stable, previous := a.trustedReleases(r)
+	current := a.releaseOf(a.revision.Hash)
+	return current != 0 && (current == stable || current == previous)
+}
+
+// goesBack reports whether the current revision needs no trial. A new restart needs one, because it can bring a bad ConfigMap.
+func (a *attempt) goesBack(r *rollout.Record) bool {
+	switch {
+	case slices.Contains(a.hashes, r.Stable), slices.Contains(a.hashes, r.Previous):
+		return true
+	case slices.Contains(r.Rejected, a.revision.Hash):
+		return false
+	}
+	return a.hasTrustedRelease(r) && !a.isNewRestart()
+}
+
+// isNewRestart reports whether the current template has restart annotations that it has not kept from the template before it,
+// as it does after helm rollback.
+func (a *attempt) isNewRestart() bool {
+	restarts := revisiondata.Restarts(a.history.dataOf(a.revision.Hash))
+	hasThem := func(r *revision) bool { return maps.Equal(revisiondata.Restarts(r.obj.Data.Raw), restarts) }
+	return len(restarts) > 0 && !slices.ContainsFunc(a.history.old, hasThem)
+}
+
+// rejectionOf returns the last rejected revision whose rejection covers this one; empty if there is none.
+func (a *attempt) rejectionOf(hash string) string {
+	r := &a.records.newest
+	for _, rejected := range slices.Backward(r.Rejected) {
+		if rejected == hash || !isRejectedAlone(r, rejected) && a.sameRelease(rejected, hash) {
+			return rejected
+		}
+	}
+	return ""
+}
+
+func isRejectedAlone(r *rollout.Record, hash string) bool {
+	release, listed := r.RejectedReleases[hash]
+	return listed && release == 0
+}
+
+// rejectedHash returns the rejected revision that the template of the DaemonSet counts as; empty if there is none.
+func (a *attempt) rejectedHash() string {
+	r := &a.records.newest
+	if hash := a.rejectionOf(a.revision.Hash); hash != "" && !a.goesBack(r) { // an undo stays possible if only a restart was aborted
+		return hash
+	}
+	if i := slices.IndexFunc(r.Rejected, func(hash string) bool { return slices.Contains(a.hashes, hash) }); i >= 0 {
+		return r.Rejected[i]
+	}
+	return ""
+}
+
+// noteReleases gives a record the digests of the revisions that it names.
+func (a *attempt) noteReleases(r *rollout.Record) {
+	r.StableRelease, r.PreviousRelease = a.trustedReleases(r)
+	if len(r.Rejected) == 0 {
+		r.RejectedReleases, r.Release = nil, 0
+		return
+	}
+	releases := map[string]rollout.Digest{}
+	for _, hash := range r.Rejected {
+		if isRejectedAlone(r, hash) {
+			releases[hash] = 0
+		} else {
+			releases[hash] = a.releaseOf(hash)
+		}
+	}
+	r.RejectedReleases = releases
+	r.Release = a.records.stored.Release
+	if last := lastRejected(r); r.Release == 0 || last != lastRejected(&a.records.stored) {
+		r.Release = digestOf(revisiondata.WithoutRestartedAt(a.history.dataOf(last)))
+	}
+}

@@ -1,0 +1,44 @@
+package daemonset
+
+import (
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/daemonplan/daemonplan/rollout"
+)
+
+// With steering, the pods of a rejected release stay. This file lets a retry replace those that have failed. They would otherwise
+// fail it at once, because of their restarts or a long backoff.
+
+// forgetFailures lets an attempt continue after a retry. No pod could clear a failed node that was removed.
+func forgetFailures(r *rollout.Record) {
+	r.Undone, r.UndoneOn, r.Cause = "", failedNodes(r), ""
+	r.Failed, r.Failures = nil, nil
+	r.Awaited, r.PullWaits = nil, nil // creates and pulls get a new deadline
+}
+
+// beginsRetry reports whether an order that is not stored yet has cleared the failures of the running attempt.
+func (a *attempt) beginsRetry() bool {
+	r := &a.records
+	return r.running && len(r.stored.Failed) > 0 && len(r.newest.Failed) == 0
+}
+
+// isRetry reports whether the running attempt has continued after a failure.
+func (a *attempt) isRetry() bool {
+	return a.beginsRetry() || a.records.running && !a.records.newest.RetriedAt.IsZero()
+}
+
+// replacesUpdated reports whether a pod had failed before the retry.
+func (a *attempt) replacesUpdated(obj *corev1.Pod) bool {
+	if !a.isRetry() {
+		return false
+	}
+	r := &a.records.newest
+	beforeRetry := func(t time.Time) bool { return a.beginsRetry() || t.Before(r.RetriedAt) }
+	if slices.Contains(r.UndoneOn, obj.Spec.NodeName) { // the pod can be ready between two crashes
+		return beforeRetry(rollout.UpdatedAt(obj))
+	}
+	return !isReady(obj) && beforeRetry(rollout.ReadyChanged(obj)) // the record names only the first failed nodes
+}

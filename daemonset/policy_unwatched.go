@@ -1,0 +1,87 @@
+package daemonset
+
+import (
+	"slices"
+
+	"github.com/daemonplan/daemonplan/daemonset/internal/condition"
+	"github.com/daemonplan/daemonplan/rollout"
+)
+
+// A user can remove the policy to ship an urgent fix. The record misses that update, so this file asks the pods when the policy returns.
+// The pods alone are not enough: under a policy, new nodes can give them all a template that nobody has approved.
+
+// planUnwatched notes once in the last record that the DaemonSet has no policy. Steering has a condition for that.
+func (c *cluster) planUnwatched(plan *Plan) {
+	switch ds := c.ds.obj; {
+	case !c.canFollowPolicy() || c.options.NoRecord:
+		return
+	case condition.IsTrue(ds, condition.Steered), condition.Of(ds, RolledOut).Reason == condition.HandedBack:
+		return
+	case len(plan.Creates)+len(plan.Deletes)+len(plan.Revisions) > 0: // a failed write of a record would stop these
+		return
+	}
+	last := c.history.readRecords()
+	if last.holder == nil || last.err != nil || last.stored.Unwatched {
+		return
+	}
+	last.stored.Unwatched = true
+	obj := c.ds.updated(last.holder)
+	obj.Annotations[RecordAnnotation] = last.holder.recordText.Format(last.stored)
+	plan.Revisions = []RevisionChange{{Op: UpdateRevision, Revision: obj, Reasons: []Reason{RecordChanged}}}
+}
+
+// wasUnwatched reports whether the DaemonSet has been without a policy since the last record.
+func (a *attempt) wasUnwatched() bool {
+	switch {
+	case a.records.holder == nil:
+		return false
+	case a.records.stored.Unwatched:
+		return true
+	case a.options.Steer:
+		return condition.MissedUpdates(a.ds.obj)
+	}
+	return false
+}
+
+// finishedUnwatched reports whether the attempt of the last record has reached all nodes without a policy.
+func (a *attempt) finishedUnwatched() bool {
+	if !a.wasUnwatched() || a.rejected != "" || slices.Contains(a.hashes, a.records.newest.Stable) {
+		return false
+	}
+	return a.stableWithoutPolicy() == a.revision.Hash
+}
+
+// stableWithoutPolicy returns the last revision that has reached all nodes. A later update has begun with its pods, so it is that of
+// the oldest pod. Nodes that are down do not count, as with a policy. The result is empty if the pods prove nothing.
+func (a *attempt) stableWithoutPolicy() string {
+	var pods []*pod
+	for _, n := range a.nodes {
+		for i := range n.pods {
+			if n.obj != nil && rollout.Outage(n.obj) == nil {
+				pods = append(pods, &n.pods[i])
+			}
+		}
+	}
+	oldest := a.oldestOf(slices.Values(pods))
+	if oldest == nil {
+		return ""
+	}
+	hash := hashOf(oldest.obj.Labels)
+	pods = slices.DeleteFunc(pods, func(p *pod) bool { return hashOf(p.obj.Labels) != hash })
+	all := len(pods)
+	ready := len(slices.DeleteFunc(pods, func(p *pod) bool { return !isReady(p.obj) }))
+	switch {
+	case ready < all-ready: // a release that crashes late reaches all nodes too
+		return ""
+	case oldest.updated:
+		return a.revision.Hash
+	case !a.wasCurrentSinceRecord(hash): // a node has missed earlier updates
+		return ""
+	}
+	return hash
+}
+
+// wasCurrentSinceRecord reports whether an old revision has the last record, or came after it.
+func (a *attempt) wasCurrentSinceRecord(hash string) bool {
+	return slices.ContainsFunc(a.history.old, func(r *revision) bool { return r.hash == hash && r.number >= a.records.stored.Attempt })
+}

@@ -1,0 +1,82 @@
+package rollout
+
+import "slices"
+
+// An undo needs no stages, because its template has worked. But its image or a Secret can be gone by now. This file limits the damage.
+
+// trustedRevisionFails reports whether Rules.MaxFailed stops a revision that is not on trial. Removed nodes do not count, because
+// an autoscaler removes those that the undone release has taken down, and the undo must then continue.
+func (t *Totals) trustedRevisionFails(a *Attempt) bool {
+	return !a.onTrial() && a.Rules.MaxFailed != nil && t.nodes.againstRelease() >= a.Rules.MaxFailed.Pods
+}
+
+// testsUndo reports whether the node can still show that the running undo fails.
+func (s *weighed) testsUndo() bool {
+	switch {
+	case !s.attempt.Record.Undoing, s.part != reachedPart, s.evidence.isExcuse():
+		return false
+	case !s.exists() || s.joinedInAttempt(): // a large cluster always has such nodes
+		return false
+	case s.updated == nil || !s.evidence.isFor():
+		return true
+	}
+	return s.isWithinDeadline(UpdatedAt(s.updated.Object)) // without a readiness probe, a pod is available until its first crash
+}
+
+// repairLimit returns the limit for a node that needs a repair. A repair is risky if the outdated pod would probably recover.
+func (s *observed) repairLimit() Limit {
+	r := &s.attempt.Record
+	hasWorked := slices.Contains(s.attempt.StableHashes, s.outdated.hash()) || s.outdated.hash() == r.Previous
+	beganInAttempt := s.lastChange().After(r.Started) // so it is not why the user went back
+	switch {
+	case hasWorked && beganInAttempt && r.Undoing: // even a crash loop can be a short outage
+		return limitRiskyRepair
+	case s.oldBroken, s.isDown():
+		return LimitRepair
+	case hasWorked, beganInAttempt: // the pod has restarted once, for example
+		return limitRiskyRepair
+	}
+	return LimitRepair // the undone release has not started to work there
+}
+
+// allowRiskyRepairs decides about unavailable pods that can recover by themselves.
+func (t *Totals) allowRiskyRepairs(a *Attempt, q *quotas, b *bucket) {
+	switch rank := t.rankQuota(q, b); {
+	case t.trustedRevisionFails(a):
+		t.allow(b, limitRiskyRepair, rank, &quota{0, TooManyFailed})
+	case t.nodes.byEvidence[worksReached] > 0 && t.nodes.againstRelease() == 0: // the template still works
+		t.allow(b, limitRiskyRepair, rank)
+	default:
+		t.allow(b, limitRiskyRepair, rank, q.afterReached.group(b.group), &q.afterReached.all)
+	}
+}
+
+// keepsOtherRelease reports whether the return from a rejected release leaves the node alone. Nobody has asked for the stable
+// revision there, and the pod can have an urgent fix.
+func (s *observed) keepsOtherRelease() bool {
+	if !s.attempt.Record.Returning || !s.worksUntouched() || s.oldBroken {
+		return false
+	}
+	return !s.hasUndonePod()
+}
+
+func (s *observed) hasUndonePod() bool {
+	return slices.Contains(s.attempt.UndoneHashes, s.outdated.hash())
+}
+
+// isSuspect reports whether it is still unknown if the node or the templates are the cause of its failures.
+func (s *observed) isSuspect() bool { return inSet(s.attempt.Record.Suspects, s.digest) }
+
+// hasWorkingPod reports whether the daemon works on a suspect.
+func (s *weighed) hasWorkingPod() bool {
+	if s.isUntouched() {
+		return s.outdated.available() && !s.isWithinDeadline(ReadyChanged(s.outdated.Object))
+	}
+	return s.evidence.isFor()
+}
+
+// worksElsewhere reports whether the attempt has shown that a new pod can work. A canary can crash late, so it must have passed.
+func (a *advance) worksElsewhere() bool {
+	inFirstStage := a.attempt.openStage() != nil && a.next.Passed == 0
+	return a.nodes.byEvidence[worksReached] > 0 && !inFirstStage
+}
