@@ -21,6 +21,15 @@ func (a *attempt) sameRelease(x, y string) bool {
 
 // releaseOf returns the digest of the release of a revision. It is zero if the revision is deleted, and the record lacks it.
 func (a *attempt) releaseOf(hash string) rollout.Digest {
+	release, known := a.releases[hash]
+	if !known {
+		release = a.readRelease(hash)
+		a.releases[hash] = release
+	}
+	return release
+}
+
+func (a *attempt) readRelease(hash string) rollout.Digest {
 	switch r := &a.records.stored; {
 	case hash == "":
 		return 0

@@ -13,20 +13,20 @@ import (
 // planUnwatched notes once in the last record that the DaemonSet has no policy. Steering has a condition for that.
 func (c *cluster) planUnwatched(plan *Plan) {
 	switch ds := c.ds.obj; {
-	case !c.canFollowPolicy() || c.options.NoRecord:
+	case c.lastRecorded == nil:
 		return
 	case condition.IsTrue(ds, condition.Steered), condition.Of(ds, RolledOut).Reason == condition.HandedBack:
 		return
 	case len(plan.Creates)+len(plan.Deletes)+len(plan.Revisions) > 0: // a failed write of a record would stop these
 		return
 	}
-	last := c.history.readRecords()
-	if last.holder == nil || last.err != nil || last.stored.Unwatched {
+	record, err := c.lastRecorded.readRecord(c.lastRecorded.number)
+	if err != nil || record.Unwatched {
 		return
 	}
-	last.stored.Unwatched = true
-	obj := c.ds.updated(last.holder)
-	obj.Annotations[RecordAnnotation] = last.holder.recordText.Format(last.stored)
+	record.Unwatched = true
+	obj := c.ds.updated(c.lastRecorded)
+	obj.Annotations[RecordAnnotation] = c.lastRecorded.recordText.Format(record)
 	plan.Revisions = []RevisionChange{{Op: UpdateRevision, Revision: obj, Reasons: []Reason{RecordChanged}}}
 }
 

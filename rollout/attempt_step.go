@@ -122,7 +122,8 @@ func (s *observed) expectsRecovery() bool {
 func (s *weighed) finalTerms() Terms {
 	t := *s.terms
 	t.Wait = cmp.Or(t.Wait, s.skipped)
-	t.Exempt = s.isExempt() || s.skipped != ""
+	keepsUnavailablePod := s.skipped == Rejected && !s.outdated.available() // it still uses the budget
+	t.Exempt = s.isExempt() || s.skipped != "" && !keepsUnavailablePod
 	t.UsesBudget = t.UsesBudget || s.held
 	t.Failed = t.Failed || s.addsToFailed()
 	return t

@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/internal/condition"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 	"github.com/daemonplan/daemonplan/daemonset/internal/recordtext"
 	"github.com/daemonplan/daemonplan/placement"
@@ -64,6 +65,9 @@ func (s *simulation) loadAttempt(revisions []*appsv1.ControllerRevision, plan da
 	a.stable = s.stableMatcher(revisions, a)
 	if !s.options.Plan.NoRecord {
 		a.readPast(revisions, plan.Revision.Number)
+	}
+	if condition.MissedUpdates(s.planner.DaemonSet()) {
+		a.storedStable = ""
 	}
 	a.readOrder(s.planner.DaemonSet().Annotations[rollout.OrderAnnotation], revisions)
 	return a

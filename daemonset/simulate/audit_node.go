@@ -94,7 +94,8 @@ func (s *simulation) readPods(v *view) {
 	pods := make([]rollout.Pod, len(v.pods))
 	for i, p := range v.pods {
 		health, _ := s.health(p)
-		pods[i] = rollout.Pod{Name: p.obj.Name, UID: p.obj.UID, Updated: s.isUpdated(p), Health: health, Terminating: p.terminating(), Object: p.obj, Attempt: &a.Attempt}
+		updated := s.isUpdated(p) && !a.failedBeforeRetry(p.obj, health)
+		pods[i] = rollout.Pod{Name: p.obj.Name, UID: p.obj.UID, Updated: updated, Health: health, Terminating: p.terminating(), Object: p.obj, Attempt: &a.Attempt}
 	}
 	if s.policy.Node != nil && !v.removed() {
 		v.terms = s.policy.Node(v.obj, pods, s.clock())
@@ -117,7 +118,7 @@ func (a *attempt) reaches(v *view, pods []rollout.Pod) bool {
 		return v.wanted || v.chosen || !v.works()
 	}
 	return slices.ContainsFunc(pods, func(p rollout.Pod) bool {
-		return p.Updated && !p.Terminating && !a.neverRanEarly(v, p.Object) && (!a.IsWayBack() || !rollout.UpdatedAt(p.Object).Before(a.Record.Started))
+		return p.Updated && !p.Terminating && !a.neverRanEarly(v, p.Object) && (!a.hasAny(a.Record.Stable) || !rollout.UpdatedAt(p.Object).Before(a.Record.Started))
 	})
 }
 

@@ -8,6 +8,8 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/daemonplan/daemonplan/rollout"
 )
 
 func (a *attempt) hasAny(hashes ...string) bool {
@@ -22,11 +24,8 @@ func (a *attempt) readPast(revisions []*appsv1.ControllerRevision, number int64)
 		if !ok || record.Attempt <= newest || record.Attempt > r.Revision {
 			continue
 		}
-		if record.Previous == hashOf(r.Labels) { // an undo makes its revision stable when it begins
-			record.Stable, record.Previous = record.Previous, ""
-		}
 		newest, a.orders, a.rejected, a.storedStable = record.Attempt, record.Orders, a.hasAny(record.Rejected...), ""
-		if record.Attempt+1 == number && !a.hasAny(record.Stable, record.Previous) {
+		if record.Attempt+1 == number && !record.Unwatched && !a.hasAny(record.Stable, record.Previous) {
 			a.storedStable = record.Stable
 		}
 	}
@@ -62,4 +61,14 @@ func (a *attempt) canRestart(hash string, revisions []*appsv1.ControllerRevision
 		specs[hashOf(r.Labels)] = specOf(r)
 	}
 	return specs[hash] != nil && reflect.DeepEqual(specs[hash], specs[a.Hashes[0]])
+}
+
+// failedBeforeRetry reports whether a retry replaces the pod, so that it no longer counts against the revision.
+func (a *attempt) failedBeforeRetry(pod *corev1.Pod, health rollout.Health) bool {
+	retried := a.Record.RetriedAt
+	if retried.IsZero() || rollout.UpdatedAt(pod).After(retried) {
+		return false
+	}
+	return slices.Contains(a.Record.UndoneOn, pod.Spec.NodeName) && rollout.UpdatedAt(pod).Before(retried) ||
+		health == rollout.NotReady && !rollout.ReadyChanged(pod).After(retried)
 }

@@ -169,6 +169,8 @@ func withRandomField(t *testing.T, r *rand.Rand, s daemonset.Snapshot, revision 
 		*field = pick(r, nil, entries(namesOf(r, s.Objects.Nodes), at))
 	case *map[string]rollout.PullWait:
 		*field = pick(r, nil, entries(namesOf(r, s.Objects.Nodes), rollout.PullWait{Since: at, Rejection: pick(r, "", "OutOfpods")}))
+	case *map[string]rollout.Digest:
+		*field = pick(r, nil, entries(record.Rejected, pick(r, 0, digest)))
 	case *map[string]rollout.Reason:
 		*field = pick(r, nil, entries([]string{name}, rollout.PodBroken))
 	case *map[rollout.Digest][]rollout.Digest:

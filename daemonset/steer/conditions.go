@@ -23,7 +23,7 @@ const (
 	// revision, or "None" if no update is complete yet.
 	Steered appsv1.DaemonSetConditionType = condition.Steered
 	// Recorded is true if the program that steers may write the record of the rollout. If it is false, its message says what
-	// the rollout can forget.
+	// the rollout can forget. After a hand-back, it stays false until the record is up to date again.
 	//
 	// It shows Options.Record.
 	Recorded appsv1.DaemonSetConditionType = condition.Recorded
@@ -66,7 +66,7 @@ func HandBack(ds *appsv1.DaemonSet, now time.Time) Decision {
 	if ds.Spec.UpdateStrategy.Type != appsv1.OnDeleteDaemonSetStrategyType {
 		effect = "The DaemonSet controller replaces outdated pods now."
 	}
-	text := condition.Text{Reason: condition.HandedBack, Message: cause + effect, Since: now}
+	text := condition.Text{Reason: "HandedBack", Message: cause + effect, Since: now}
 	return Decision{
 		Plan: daemonset.Plan{
 			DaemonSetRef: daemonset.Ref{Namespace: ds.Namespace, Name: ds.Name, UID: ds.UID},
@@ -112,6 +112,10 @@ func (d *Decision) steered(ds *appsv1.DaemonSet, program string, now time.Time) 
 const noRecord = "NoRecord"
 
 func recorded(ds *appsv1.DaemonSet, plan *daemonset.Plan, o *Options, now time.Time) appsv1.DaemonSetCondition {
+	if o.Record && ds.Spec.UpdateStrategy.Type != appsv1.OnDeleteDaemonSetStrategyType {
+		const message = "The DaemonSet controller replaces outdated pods, so the record can miss updates."
+		return condition.Text{Reason: condition.HandedBack, Message: message, Since: now}.As(Recorded, false)
+	}
 	writes := func(c daemonset.RevisionChange) bool { return c.Op != daemonset.DeleteRevision }
 	if o.Record && condition.MissedUpdates(ds) && slices.ContainsFunc(plan.Revisions, writes) { // only this condition shows that the stored record is out of date
 		return condition.Of(ds, Recorded)

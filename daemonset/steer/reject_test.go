@@ -38,9 +38,9 @@ func TestRetryIsNotRejectedAgainForTheSamePod(t *testing.T) {
 	s := failed(t)
 	for range 3 {
 		d := nextWithRecord(t, s)
-		require.Equal(t, steer.TooManyFailed, d.Phase)
-		require.Empty(t, d.Plan.Deletes)
-		require.NotContains(t, d.Plan.Rollout.Message, "abort", "it would return no pod")
+		require.Equal(t, steer.Updating, d.Phase)
+		require.Len(t, d.Plan.Deletes, 1)
+		require.Equal(t, "a", d.Plan.Deletes[0].Node)
 	}
 }
 

@@ -10,6 +10,9 @@ import (
 // aWhile is longer than the bake time, and than two deadlines.
 const aWhile = 11 * time.Minute
 
+// alarmTime is how long Stalled may take after a pod has broken. An outage delays the verdict by its length and two deadlines.
+const alarmTime = 15 * time.Minute
+
 type historyRule int
 
 const (
@@ -61,6 +64,7 @@ type nodePast struct {
 	brokenBy     defect // what broke it first
 	returnFailed bool   // see looksLikeBadNode
 
+	loopBegan   version   // the spec when the present pod began its first crash loop
 	sawStalled  bool      // in the life of the present pod
 	silentSince time.Time // since when Stalled is missing; zero if it is not
 }
@@ -118,12 +122,12 @@ func track(since *time.Time, now time.Time, isTrue bool) {
 
 // checkStatus judges the last sight, which has lasted until now.
 func (j *judge) checkStatus(now time.Time) {
-	lasted := func(since time.Time) bool { return !since.IsZero() && now.Sub(since) > aWhile }
-	if j.stalled && j.phase != "Rejected" && lasted(j.workSince) {
+	lasted := func(since time.Time, d time.Duration) bool { return !since.IsZero() && now.Sub(since) > d }
+	if j.stalled && j.phase != "Rejected" && lasted(j.workSince, aWhile) {
 		j.violate(noFalseAlarm, "Stalled says %s", j.phase)
 	}
 	for i := range j.nodes {
-		if lasted(j.nodes[i].silentSince) {
+		if lasted(j.nodes[i].silentSince, alarmTime) {
 			j.violate(noSilentFailure, "%s crashes in the phase %s", j.pods[i].version, j.phase)
 		}
 	}
@@ -145,9 +149,14 @@ func (j *judge) followPod(i int, before *podTruth) {
 			j.checkAbort(n, j.spec)
 		}
 	case p.name != "" && p.name != before.name:
-		n.sawStalled, n.silentSince = false, time.Time{}
+		if n.replaced.loops && n.loopBegan != p.version { // the daemon crashed there before this template was deployed, and still did
+			n.brokenBy = cmp.Or(n.brokenBy, ofMishap)
+		}
+		n.sawStalled, n.silentSince, n.loopBegan = false, time.Time{}, version{}
 		j.checkTemplate(n, p.version)
 		j.checkBudget(n, p)
+	case p.loops:
+		n.loopBegan = cmp.Or(n.loopBegan, j.spec)
 	}
 	if n.brokenBy = cmp.Or(n.brokenBy, p.defect); p.works() {
 		n.brokenBy, n.returnFailed = noDefect, false

@@ -46,6 +46,7 @@ type podTruth struct {
 	version                     version
 	defect                      defect
 	started, ready, terminating bool
+	loops                       bool // it waits after a repeated crash
 }
 
 func (p *podTruth) works() bool { return p.ready && !p.terminating }
@@ -104,6 +105,7 @@ func (l *liveTimeline) runDaemons() {
 
 func (l *liveTimeline) start(d *daemon) {
 	c := &d.container
+	d.loops = false
 	if c.State.Terminated != nil {
 		c.LastTerminationState = c.State
 	}
@@ -131,6 +133,7 @@ func (l *liveTimeline) crash(d *daemon) {
 		c.LastTerminationState, c.State = c.State, waitsFor("CrashLoopBackOff")
 	}
 	d.ready, d.due = false, l.now.Add(backOff(d.failures))
+	d.loops = d.failures > 0
 	d.failures++
 	l.report(d)
 }
