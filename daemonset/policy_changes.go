@@ -42,7 +42,7 @@ func sameForAllNodes(a, b *rollout.Record) bool {
 	of := func(r *rollout.Record) shared {
 		return shared{
 			r.Attempt, r.Passed, r.Started.UTC(), r.Opened.UTC(), r.Disturbed.UTC(), r.Recovered.UTC(), r.Stable, r.Previous,
-			r.Promoted, r.StaleApproval, r.KeepStable, len(r.Failed) > 0, len(r.PullWaits) >= pulls.MaxWaits, r.Undoing, r.Returning,
+			r.Promoted, r.StaleApproval, r.KeepStable, len(r.Failed) > 0, len(r.PullWaits) >= pulls.MaxWaits, r.Undoing, r.ReturnFrom != "",
 		}
 	}
 	return of(a) == of(b) && slices.Equal(a.Rejected, b.Rejected) && slices.Equal(a.UndoneOn, b.UndoneOn) &&

@@ -58,7 +58,10 @@ func (a *attempt) firstRecord() rollout.Record {
 	if !a.records.running || a.finishedUnwatched() {
 		r = a.newRecord(&r)
 	}
-	r.Returning, r.Unwatched = a.ds.restoresStable, false
+	r.ReturnFrom, r.Unwatched = "", false
+	if a.ds.restoresStable {
+		r.ReturnFrom = a.rejected
+	}
 	if a.beginsRetry() {
 		r.RetriedAt = planTime(a.now).Truncate(time.Second)
 	}

@@ -1,7 +1,6 @@
 package daemonset
 
 import (
-	"maps"
 	"slices"
 
 	"github.com/daemonplan/daemonplan/daemonset/internal/revisiondata"
@@ -85,23 +84,30 @@ func (a *attempt) hasTrustedRelease(r *rollout.Record) bool {
 	return current != 0 && (current == stable || current == previous)
 }
 
-// goesBack reports whether the current revision needs no trial. A new restart needs one, because it can bring a bad ConfigMap.
+// goesBack reports whether the current revision needs no trial. A restart needs one, because it can bring a bad ConfigMap.
 func (a *attempt) goesBack(r *rollout.Record) bool {
 	switch {
 	case slices.Contains(a.hashes, r.Stable), slices.Contains(a.hashes, r.Previous):
 		return true
 	case slices.Contains(r.Rejected, a.revision.Hash):
 		return false
+	case a.records.running && r.Undoing: // the revision before it can be deleted by now
+		return true
 	}
-	return a.hasTrustedRelease(r) && !a.isNewRestart()
+	return a.hasTrustedRelease(r) && !a.isRestart()
 }
 
-// isNewRestart reports whether the current template has restart annotations that it has not kept from the template before it,
-// as it does after helm rollback.
-func (a *attempt) isNewRestart() bool {
-	restarts := revisiondata.Restarts(a.history.dataOf(a.revision.Hash))
-	hasThem := func(r *revision) bool { return maps.Equal(revisiondata.Restarts(r.obj.Data.Raw), restarts) }
-	return len(restarts) > 0 && !slices.ContainsFunc(a.history.old, hasThem)
+// isRestart reports whether the template before the current one had the same release. It had another one if the current template has
+// only kept a restart annotation, as after helm rollback.
+func (a *attempt) isRestart() bool {
+	if len(a.history.old) == 0 {
+		return true
+	}
+	before := a.history.old[len(a.history.old)-1]
+	if record, err := before.readRecord(before.number); err == nil && record.Attempt == before.number && record.ReturnFrom != "" {
+		return a.sameRelease(record.ReturnFrom, a.revision.Hash) // the return has given the stable revision the highest number
+	}
+	return a.sameRelease(before.hash, a.revision.Hash)
 }
 
 // rejectionOf returns the last rejected revision whose rejection covers this one; empty if there is none.

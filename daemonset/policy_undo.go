@@ -75,7 +75,7 @@ func (a *attempt) findSuspects() []rollout.Digest {
 func (a *attempt) blamesOnlySuspect() bool {
 	last := &a.records.newest
 	budget := a.ds.budget(a.rollout.Desired)
-	return last.Returning && len(last.Sick) == 0 && max(budget.MaxUnavailable, budget.MaxSurge) <= 1
+	return last.ReturnFrom != "" && len(last.Sick) == 0 && max(budget.MaxUnavailable, budget.MaxSurge) <= 1
 }
 
 // isDamageOfUndo reports whether an undo since the last record has created the pod, which is not known to work.

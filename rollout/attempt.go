@@ -10,7 +10,7 @@ type Attempt struct {
 	Names []string
 	// StableHashes contains Record.Stable, and the hashes of other revisions with an equal template.
 	StableHashes []string
-	// UndoneHashes contains the revisions that an undo takes back. With Record.Returning, these are only the rejected ones.
+	// UndoneHashes contains the revisions that an undo takes back. With Record.ReturnFrom, these are only the rejected ones.
 	UndoneHashes []string
 	Rules        Rules
 	Record       Record

@@ -41,9 +41,9 @@ type Record struct {
 	PreviousRelease  Digest            `json:"previousRelease,omitempty"`  // unlike Previous, it stays after a restart
 	RejectedReleases map[string]Digest `json:"rejectedReleases,omitempty"` // by hash; zero means that only this revision is rejected
 
-	Undoing   bool `json:"undoing,omitempty"`   // the attempt is an undo, whose new pods have yet to work for a deadline
-	Returning bool `json:"returning,omitempty"` // the template of the DaemonSet is rejected, so its pods return to Stable
-	Unwatched bool `json:"unwatched,omitempty"` // the policy was removed after this record, so it can have missed updates
+	Undoing    bool   `json:"undoing,omitempty"`    // the attempt is an undo, whose new pods have yet to work for a deadline
+	ReturnFrom string `json:"returnFrom,omitempty"` // the rejected revision that the DaemonSet still has, while a controller returns its pods
+	Unwatched  bool   `json:"unwatched,omitempty"`  // the policy was removed after this record, so it can have missed updates
 
 	Rejected []string `json:"rejected,omitempty"` // the last ten rejected revisions, oldest first; each attempt keeps them
 	Release  Digest   `json:"release,omitempty"`  // for older programs: of the last rejected template without the annotation of kubectl rollout restart
@@ -157,7 +157,7 @@ func (r *Record) Equal(o *Record) bool { //nolint:cyclop // one list of fields, 
 	return r.Version == o.Version && r.Attempt == o.Attempt && r.Started.Equal(o.Started) &&
 		r.Stable == o.Stable && r.Previous == o.Previous &&
 		r.StableRelease == o.StableRelease && r.PreviousRelease == o.PreviousRelease && maps.Equal(r.RejectedReleases, o.RejectedReleases) &&
-		r.Undoing == o.Undoing && r.Returning == o.Returning && r.Unwatched == o.Unwatched &&
+		r.Undoing == o.Undoing && r.ReturnFrom == o.ReturnFrom && r.Unwatched == o.Unwatched &&
 		slices.Equal(r.Rejected, o.Rejected) && r.Release == o.Release && r.Orders == o.Orders && r.Retried == o.Retried &&
 		r.Undone == o.Undone && slices.Equal(r.UndoneOn, o.UndoneOn) && r.Cause == o.Cause && r.RetriedAt.Equal(o.RetriedAt) &&
 		r.Stages == o.Stages && r.Passed == o.Passed && r.Opened.Equal(o.Opened) && r.HadNodes == o.HadNodes && r.NoneWaited == o.NoneWaited &&

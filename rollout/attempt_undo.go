@@ -54,7 +54,7 @@ func (t *Totals) allowRiskyRepairs(a *Attempt, q *quotas, b *bucket) {
 // keepsOtherRelease reports whether the return from a rejected release leaves the node alone. Nobody has asked for the stable
 // revision there, and the pod can have an urgent fix.
 func (s *observed) keepsOtherRelease() bool {
-	if !s.attempt.Record.Returning || !s.worksUntouched() || s.oldBroken {
+	if s.attempt.Record.ReturnFrom == "" || !s.worksUntouched() || s.oldBroken {
 		return false
 	}
 	return !s.hasUndonePod()

@@ -44,6 +44,29 @@ func TestRandomRolloutsPassTheAudit(t *testing.T) {
 	assert.Greater(t, plans, 5*len(seeds))
 }
 
+// TestRandomHistoriesPassTheAudit lets undos, fixes, aborts and retries follow each other, with new faults each time.
+func TestRandomHistoriesPassTheAudit(t *testing.T) {
+	seen := map[string]int{}
+	for seed := range uint64(gen.Sample(gen.Seeds(50, 2000))) {
+		r := rand.New(rand.NewPCG(seed, 7))
+		s, o := randomRollout(t, seed)
+		for step := range 5 {
+			o.Model, o.Limit = pick(r, simulate.DefaultModel(), randomModel(r)), pick(r, time.Minute, time.Hour)
+			result, err := simulate.Run(t.Context(), s, o)
+			require.NoError(t, err, "seed %d", seed)
+			assert.Empty(t, result.Audit.Violations, "seed %d, step %d", seed, step)
+			s = pick(r, undone(result.Final), updated(result.Final), withOrder(result.Final, step+1, "reject", result.Revision.Hash))
+			if account := result.Rollout; account.IsRejected() {
+				s = withOrder(result.Final, step+1, "retry", account.Rejected)
+				seen["retry"]++
+			} else if account != nil && account.WayBack && account.Stalled {
+				seen["failed undo"]++
+			}
+		}
+	}
+	assert.Empty(t, gen.Missing(seen, "retry", "failed undo"))
+}
+
 // randomRollout returns an update of a small cluster with sick nodes, a random policy and random faults.
 func randomRollout(t *testing.T, seed uint64) (daemonset.Snapshot, simulate.Options) {
 	t.Helper()

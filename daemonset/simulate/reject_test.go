@@ -9,7 +9,6 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -108,12 +107,14 @@ func TestAuditReturnAfterUndo(t *testing.T) {
 	o := faulty(simulate.Model{})
 	o.Limit = 40 * time.Second
 	s := updated(run(t, undone(done.Final), o).Final)
-	plan := plantest.Compute(t, s)
+	plan, err := daemonset.Compute(s, annotated)
+	require.NoError(t, err)
 	require.True(t, plan.Rollout.WayBack)
 	require.Empty(t, run(t, s, faulty(simulate.Model{})).Audit.Violations)
 
 	s = updated(run(t, undone(done.Final), faulty(simulate.Model{})).Final)
-	plan = plantest.Compute(t, s)
+	plan, err = daemonset.Compute(s, annotated)
+	require.NoError(t, err)
 	require.False(t, plan.Rollout.WayBack)
 	require.Empty(t, simulate.Audit(s, plan, annotated))
 

@@ -18,13 +18,15 @@
 //     old pod, or with a pod that came before its turn and never ran. Reached nodes count for every limit and percentage.
 //   - A reached node fails if its updated pod is broken, or if it has such a pod and has been down for a deadline. A failed verdict
 //     also makes a node fail. So does a lasting error about the image in a pull pod, until a stage has passed. With maxFailed, a pod
-//     with n restarts, at least two, fails until it has been ready for n deadlines. No node fails because of an outage that others share.
+//     with n restarts, at least two, fails until it has been ready for a deadline, and twice as long as it ran before its last crash,
+//     but at most for n deadlines. After a longer run than that, one deadline is enough. No node fails because of an outage that others share.
 //
 // # Sick nodes
 //
 // Every large cluster has nodes on which the daemon does not work, whatever the release. A ready node is sick if its stable pod was
 // broken, or did not fit, before the update touched it. A broken new pod there is no failure, but losing the node for a deadline is.
 // During an undo, a node is also sick if both versions are broken there, while the undo works on another node.
+// If only the undo has failed there, the node is sick in the next attempt, but uses the budget until a new pod works elsewhere.
 //
 // A node stops being sick when its old pod is available again, or when a pod of the stable revision has been ready for a deadline.
 // An old pod that has restarted twice also needs a deadline. With maxFailed or tolerateFailed, the node waits meanwhile, with the reason Sick.
@@ -49,7 +51,7 @@
 //
 // A broken pod can also be what keeps its node down. On a node with Ready=False, the update therefore deletes a broken outdated pod
 // before its stage. It spares a stable pod on an eligible node that went down during the attempt. A pause, a closed window, the
-// partition and TooManyFailed stop these repairs. During an undo, only a pause stops them.
+// partition and TooManyFailed stop these repairs. During an undo, only a pause stops them, unless the pod can recover.
 //
 // # Updates that make no progress
 //
@@ -75,8 +77,8 @@
 // has waited for the first stage, as in a cluster of one node, the revision needs the bake time and the verdict, but no approval.
 // An update that has had no node is complete, but its revision is not stable. Its stages begin with the first node.
 //
-// An undo is an update to the stable revision, or to the stable one before it. The latter is stable again from the start of the undo.
-// Once a revision is stable, its failures are forgotten, and it is never rolled back.
+// An undo is an update to the stable revision, or to the stable one before it. It can differ from them by a restart.
+// It becomes stable by the same rules, but needs no stage. Its failures stop it, but it is never rolled back.
 //
 // # Rejected revisions
 //
@@ -85,16 +87,15 @@
 //
 //   - While the template is rejected, no node starts to update to it, and it never becomes stable. If it had just become stable, the
 //     revision before it is stable again. Package control refuses approvals, verdicts and the return to RollingUpdate.
-//   - A template that differs from a rejected one only in the annotation of kubectl rollout restart is rejected too, unless it is one of the
-//     two stable revisions. The record remembers the last rejected release. An earlier one is recognized while it has a ControllerRevision.
-//   - A controller returns the pods to the stable revision, as in an undo. That revision gets the highest number, and
+//   - A template that differs from a rejected one only by a restart is rejected too, unless it is an undo. If the restart of a stable
+//     release fails, only that revision is rejected.
+//   - A controller returns rejected and broken pods to the stable revision, as in an undo. That revision gets the highest number, and
 //     updatedNumberScheduled is 0, so that kubectl rollout status does not succeed. If the stable template no longer starts, the return
 //     stops within the budget. If the stable revision is deleted or unreadable, the update only stops, as it does with steering.
 //   - The revision and the counts of a plan are then those of the stable revision. Check daemonset.Rollout.IsRejected before you
 //     report success.
-//   - A retry only ends the rejection. If the pods have returned, a new attempt begins with its first stage. Otherwise the attempt
-//     continues, and forgets failed nodes that were removed. If nodes had failed before the retry, a further failure stops the
-//     attempt, but does not reject it again.
+//   - A retry ends the rejection. If the pods have returned, a new attempt begins with its first stage. Otherwise the attempt
+//     continues: it forgets its failures, and the failed pods count as outdated.
 //   - A rejected template rolls out again if you remove the record, or downgrade to a program without keepSpec. With steering, removing
 //     the policy has the same effect, so deploy another template first. A controller keeps a rejection even without a policy, unless
 //     the DaemonSet was steered before.

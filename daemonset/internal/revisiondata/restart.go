@@ -27,23 +27,6 @@ func WithoutRestartedAt(raw []byte) []byte {
 	return withoutAnnotations(raw, func(key string) bool { return key == RestartedAt })
 }
 
-// Restarts returns the restart annotations of a template. There are none in invalid data.
-func Restarts(raw []byte) map[string]string {
-	var data struct {
-		Spec struct {
-			Template struct {
-				Metadata struct{ Annotations map[string]string }
-			}
-		}
-	}
-	if json.Unmarshal(raw, &data) != nil {
-		return nil
-	}
-	annotations := data.Spec.Template.Metadata.Annotations
-	maps.DeleteFunc(annotations, func(key, _ string) bool { return !isRestart(key) })
-	return annotations
-}
-
 func withoutAnnotations(raw []byte, matches func(key string) bool) []byte {
 	var document genericDocument
 	decoder := json.NewDecoder(bytes.NewReader(raw))

@@ -87,7 +87,8 @@ func TestNodeThatStartsNoPodRejectsNoHotfix(t *testing.T) {
 	}
 }
 
-// TestUndoFreesHotfixFromBadNode plays a node on which each new pod crashes. A hotfix that crashes looks the same there.
+// TestUndoFreesHotfixFromBadNode plays a node on which each new pod crashes. A hotfix that crashes looks the same there,
+// and so does a stable template that no longer starts. A second node therefore needs room in the budget.
 func TestUndoFreesHotfixFromBadNode(t *testing.T) {
 	l := rejectedUnderSteering(t, "crash")
 	l.sicken("n00")
@@ -98,6 +99,12 @@ func TestUndoFreesHotfixFromBadNode(t *testing.T) {
 	l.release("v1")
 	l.run(2 * time.Minute)
 	l.release("v4")
+	l.run(10 * time.Minute)
+	l.requirePhase(rollout.Phase(rollout.StillBroken), "a higher budget lets the update continue")
+	require.Equal(t, []string{"n00"}, l.nodesWith("v4"))
+
+	l.edit(plantest.MaxUnavailable("2"))
+	l.edit(plantest.OnDelete())
 	l.run(25 * time.Minute)
 	l.requirePhase(rollout.Complete, "n00 (Sick")
 }

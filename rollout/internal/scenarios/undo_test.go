@@ -30,32 +30,37 @@ func duringUndo(t *testing.T, fields string) (l *timeline, v2 string) {
 	return l, v2
 }
 
-func TestFailedFixReturnsToTheTargetOfTheUndo(t *testing.T) {
-	for _, stored := range []string{"", `{"version":1,"attempt":3,"stable":%q,"previous":%q,"stages":"AAAAAAAA"}`} { // as 1883398 wrote it
+func TestFailedFixReturnsToTheLastTemplateOnAllNodes(t *testing.T) {
+	for want, stored := range map[string]string{
+		"v2": "",
+		"v1": `{"version":1,"attempt":3,"stable":%q,"stages":"AAAAAAAA"}`, // 13fe684e forgot v2 when the undo began
+	} {
 		l, v2 := duringUndo(t, "keepStable: true, "+careful)
-		v1 := l.plan.Revision.Hash
+		hashes := map[string]string{"v1": l.plan.Revision.Hash, "v2": v2}
 		if stored != "" {
-			l.editRevision(v1, func(r *appsv1.ControllerRevision) {
-				r.Annotations[daemonset.RecordAnnotation] = fmt.Sprintf(stored, v2, v1)
+			l.editRevision(hashes["v1"], func(r *appsv1.ControllerRevision) {
+				r.Annotations[daemonset.RecordAnnotation] = fmt.Sprintf(stored, hashes["v1"])
 			})
 		}
 		l.release("fix")
 		l.run(2 * time.Minute)
 		l.join("new")
 		l.run(10 * time.Second)
-		require.Contains(t, l.nodesWith("v1"), "new")
+		require.Contains(t, l.nodesWith(want), "new")
 		l.crashImages("fix")
 		l.run(10 * time.Second)
-		require.Equal(t, "agent-"+v1, l.plan.Rollback.Revision.Name)
+		require.Equal(t, "agent-"+hashes[want], l.plan.Rollback.Revision.Name)
 	}
 }
 
-func TestUndoneRevisionNeedsItsStagesAtOnce(t *testing.T) {
-	l, _ := duringUndo(t, "canary: {nodes: 1}, approval: manual")
-	l.release("v2")
-	l.run(10 * time.Minute)
-	l.requirePhase(rollout.AwaitingApproval)
-	require.Len(t, l.nodesWith("v1"), 2)
+func TestUndoneRevisionNeedsItsStagesOnceTheUndoHasWorked(t *testing.T) {
+	for wait, want := range map[time.Duration]rollout.Phase{0: rollout.Complete, 3 * time.Minute: rollout.AwaitingApproval} {
+		l, _ := duringUndo(t, "canary: {nodes: 1}, approval: manual")
+		l.run(wait)
+		l.release("v2")
+		l.run(10 * time.Minute)
+		l.requirePhase(want)
+	}
 }
 
 func TestKeepStableWithoutAStableTemplate(t *testing.T) {

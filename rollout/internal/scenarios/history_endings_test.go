@@ -1,0 +1,76 @@
+package scenarios_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+// TestEndings states how some histories end. The judge allows more than one ending, and the gate does not play the longer ones.
+// An ending has the pods, with those in brackets that crash, and the phase.
+func TestEndings(t *testing.T) {
+	for _, tt := range []struct{ steps, want, steered string }{
+		// An undo is judged like each attempt.
+		{steps: "good undo-broken-v1 crash crash", want: "[v1] v2 v2 v2 TooManyFailed"},
+		{steps: "good undo-broken-v1 outage", want: "[v1] v2 v2 v2 TooManyFailed"},
+		{steps: "good undo-broken-v1! outage", want: "[v1] v2 v2 v2 TooManyFailed"},
+		{steps: "good undo-broken-v1 undo-v2!", want: "v2 v2 v2 v2 Complete"},
+		{steps: "good undo-broken-v1 repair", want: "v1 v1 v1 v1 Complete"},
+		{steps: "good undo-broken-v1 bad bad", want: "[v4] v2 v2 v2 StillBroken"},
+		{steps: "good undo-broken-v1 bad good", want: "v4 v4 v4 v4 Complete"},
+		{steps: "bad! undo-broken-v1", want: "[v1] v1 v1 v1 TooManyFailed"},
+		{steps: "bad! undo-broken-v1 bad undo-v1 bad", want: "[v4] v1 v1 v1 StillBroken"},
+		{steps: "bad undo-broken-v1 bad bad bad bad", want: "[v6] [v1] v1 v1 StillBroken", steered: "[v6] v1 v1 v1 StillBroken"},
+		{steps: "good undo-v1 break", want: "v1 v1 v1 [v1] Updating"},
+
+		// The pods say which revision is stable.
+		{steps: "policy-off good break policy-on", want: "v2 v2 v2 [v2] Complete"},
+		{steps: "good! policy-off break policy-on", want: "v2 v2 v2 [v2] Complete"},
+		{steps: "good! policy-off bad! policy-on", want: "v2 v2 v2 v2 Rejected", steered: "[v3] v2 v2 v2 Rejected"},
+		{steps: "policy-off good policy-on undo-v1!", want: "v1 v2 v2 v2 Updating"},
+		{steps: "good undo-v1! bad", want: "v1 v2 v2 v2 Rejected", steered: "v1 [v3] v2 v2 Rejected"},
+
+		// Old restarts are no failure.
+		{steps: "bad! undo-v1 outage!", want: "v1 v1 v1 v1 Complete"},
+		{steps: "bad repair! retry", want: "v2 v2 v2 v2 Complete"},
+		{steps: "bad retry", want: "v1 v1 v1 v1 Rejected", steered: "[v2] v1 v1 v1 Rejected"},
+
+		// A restart is the same release, but needs its canary.
+		{steps: "restart!", want: "v1+2 v1 v1 v1 CanaryIncomplete"},
+		{steps: "good restart restart helm-v1!", want: "v1+4 v2+4 v2+4 v2+4 Updating"},
+		{steps: "bad restart helm-v1!", want: "v1+3 v1 v1 v1 Updating"},
+		{steps: "restart! break restart", want: "v1+3 v1+3 v1+3 v1+3 Complete"},
+		{steps: "bad undo-v1 restart!", want: "v1 v1+3 v1 v1 CanaryIncomplete"},
+		{steps: "restart! abort restart", want: "v1 v1 v1 v1 Rejected", steered: "v1+2 v1 v1 v1 Rejected"},
+	} {
+		for _, v := range []variant{{keepSpec: true, budget: 1}, {keepSpec: true, budget: 1, steers: true}} {
+			t.Run(tt.steps+"/"+v.String(), func(t *testing.T) {
+				h := newHistory(t, v)
+				for step := range strings.FieldsSeq(tt.steps) {
+					h = h.thenStep(step)
+					require.NotNil(t, h, step)
+				}
+				want := tt.want
+				if v.steers && tt.steered != "" {
+					want = tt.steered
+				}
+				require.Equal(t, want, h.ending(), h.message())
+				h.finish()
+				require.Zero(t, h.judge.violations)
+			})
+		}
+	}
+}
+
+func (h *history) ending() string {
+	var words []string
+	for _, p := range h.judge.pods {
+		word := p.version.String()
+		if p.defect != noDefect {
+			word = "[" + word + "]"
+		}
+		words = append(words, word)
+	}
+	return strings.Join(append(words, h.judge.phase), " ")
+}
