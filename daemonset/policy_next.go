@@ -45,7 +45,8 @@ func (a *attempt) withOrder(r rollout.Record, hash string, o order) rollout.Reco
 // evaluateNodes evaluates the nodes with the stored record. Every plan begins with it, because the write of the last one can have failed.
 func (a *attempt) evaluateNodes() {
 	cached := a.resumed.Version != 0
-	if !cached || !a.records.running || a.wasUnwatched() || a.beginsRetry() { // these depend on the pods and the time
+	continues := a.records.running && !a.wasUnwatched() && !a.beginsRetry() && !a.returnBecomesUndo()
+	if !cached || !continues { // any other first record depends on the pods and the time
 		a.resumed = a.firstRecord()
 	}
 	a.early = nil
@@ -58,6 +59,9 @@ func (a *attempt) firstRecord() rollout.Record {
 	if !a.records.running || a.finishedUnwatched() {
 		r = a.newRecord(&r)
 	}
+	if a.returnBecomesUndo() && a.outdated > 0 { // the pods of other releases follow now
+		r.Undoing = true
+	}
 	r.ReturnFrom, r.Unwatched = "", false
 	if a.ds.restoresStable {
 		r.ReturnFrom = a.rejected
@@ -65,18 +69,22 @@ func (a *attempt) firstRecord() rollout.Record {
 	if a.beginsRetry() {
 		r.RetriedAt = planTime(a.now).Truncate(time.Second)
 	}
-	// After a restart of a rejected template, the current revision is either that restart or the stable one; see avoidRejected.
-	restartIsCurrent := a.restarted && !a.ds.restoresStable
-	if restartIsCurrent && !slices.Contains(r.Rejected, a.revision.Hash) {
-		// List the restart too, because the history limit can delete the rejected revision. Drop earlier restarts, because the list has ten entries.
-		r.Rejected = a.withoutRelease(r.Rejected, a.rejected)
-		reject(&r, a.revision.Hash)
-		reject(&r, a.rejected)
-	}
+	a.rejectRestart(&r)
 	r.Attempt = a.revision.Number
 	state := a.state
 	state.Resume(r)
 	return state.Record
+}
+
+// rejectRestart lists the current revision if it is a restart of a rejected one. Package rollout and older programs compare only hashes.
+func (a *attempt) rejectRestart(r *rollout.Record) {
+	// After a restart of a rejected template, the current revision is either that restart or the stable one; see avoidRejected.
+	restartIsCurrent := a.restarted && !a.ds.restoresStable
+	if restartIsCurrent && !slices.Contains(r.Rejected, a.revision.Hash) {
+		r.Rejected = a.withoutRelease(r.Rejected, a.rejected) // earlier restarts must not fill the ten entries
+		reject(r, a.revision.Hash)
+		reject(r, a.rejected)
+	}
 }
 
 // newRecord returns the record of a new attempt.

@@ -2,10 +2,10 @@ package daemonset
 
 import (
 	"slices"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -21,6 +21,11 @@ func (a *attempt) hasUndoLeft(r *rollout.Record) bool {
 	}
 	return a.hasPod(func(p *pod) bool { return !p.updated || p.state == Terminating }) ||
 		slices.ContainsFunc(a.nodes, func(n *node) bool { return len(n.pods) == 0 && n.decision.ShouldRun() })
+}
+
+// returnBecomesUndo reports whether the user has just deployed the stable template, to which a rejection had returned the pods.
+func (a *attempt) returnBecomesUndo() bool {
+	return a.records.running && a.records.stored.ReturnFrom != "" && !a.ds.restoresStable
 }
 
 // undoneHashes returns the value of rollout.Attempt.UndoneHashes.
@@ -91,6 +96,6 @@ func (a *attempt) isDamageOfUndo(obj *corev1.Pod) bool {
 	}
 	// Without a policy, only the history shows an undo. That can be long ago, so the pod must never have worked.
 	returned := func(r *revision) bool { return r.hash == hash && r.number > last.Attempt }
-	neverWorked := !isReady(obj) && rollout.ReadyChanged(obj).Sub(rollout.UpdatedAt(obj)) <= 2*time.Second
+	neverWorked := !isReady(obj) && rollout.ReadyChanged(obj).Sub(rollout.UpdatedAt(obj)) <= kube.FirstReportTime
 	return neverWorked && slices.ContainsFunc(slices.Concat(a.history.old, a.history.withTemplate()), returned)
 }

@@ -108,7 +108,7 @@ func (t *Totals) noneWaits(a *Attempt) bool {
 // isOutdated reports whether a working node still needs the current template.
 func (s *weighed) isOutdated() bool {
 	switch {
-	case !s.works() || !s.Eligible:
+	case !s.works() || !s.Eligible, s.skipped == Rejected:
 		return false
 	case s.Missing && !s.hasTurn: // until its turn, the node gets a stable pod or none
 		return true

@@ -122,8 +122,7 @@ func (s *observed) expectsRecovery() bool {
 func (s *weighed) finalTerms() Terms {
 	t := *s.terms
 	t.Wait = cmp.Or(t.Wait, s.skipped)
-	keepsUnavailablePod := s.skipped == Rejected && !s.outdated.available() // it still uses the budget
-	t.Exempt = s.isExempt() || s.skipped != "" && !keepsUnavailablePod
+	t.Exempt = s.isExempt() || s.skipped != "" && s.skipped != Rejected // a node that keeps its pod can still use the budget
 	t.UsesBudget = t.UsesBudget || s.held
 	t.Failed = t.Failed || s.addsToFailed()
 	return t
@@ -154,6 +153,8 @@ func (s *weighed) countProgress(u *NodeUpdate, result *policyResult) (p Progress
 		u.UsesBudget, p.Unavailable, p.Complete = false, 0, 1
 	case s.waitsToBeAdded(), s.part == noPart && len(s.Pods) == 0, s.isSickAndWaits(): // the update has taken no daemon there
 		u.UsesBudget, p.Unavailable = false, 0
+	case s.skipped == Rejected: // no rank may wait for a pod that stays
+		p.Complete = 1 - p.Unavailable
 	case s.sick && s.isSuspect() && s.works() && !s.evidence.isFor(): // the pod can be available between two crashes
 		u.UsesBudget = true
 	case s.part == reachedPart && !s.succeeded: // Kubernetes forgets a node that a surge pod has taken down

@@ -23,6 +23,14 @@ func (s *weighed) testsUndo() bool {
 	return s.isWithinDeadline(UpdatedAt(s.updated.Object)) // without a readiness probe, a pod is available until its first crash
 }
 
+// hasFreshProof reports whether the node shows that a new pod can work. A pod from before an undo has its image and Secrets already.
+func (s *weighed) hasFreshProof() bool {
+	if s.evidence != worksReached {
+		return false
+	}
+	return s.onTrial || s.updated != nil && !UpdatedAt(s.updated.Object).Before(s.attempt.Record.Started)
+}
+
 // repairLimit returns the limit for a node that needs a repair. A repair is risky if the outdated pod would probably recover.
 func (s *observed) repairLimit() Limit {
 	r := &s.attempt.Record
@@ -44,7 +52,7 @@ func (t *Totals) allowRiskyRepairs(a *Attempt, q *quotas, b *bucket) {
 	switch rank := t.rankQuota(q, b); {
 	case t.trustedRevisionFails(a):
 		t.allow(b, limitRiskyRepair, rank, &quota{0, TooManyFailed})
-	case t.nodes.byEvidence[worksReached] > 0 && t.nodes.againstRelease() == 0: // the template still works
+	case t.nodes.count(nodesWithFreshProof) > 0 && t.nodes.againstRelease() == 0: // the template still works
 		t.allow(b, limitRiskyRepair, rank)
 	default:
 		t.allow(b, limitRiskyRepair, rank, q.afterReached.group(b.group), &q.afterReached.all)
@@ -78,5 +86,5 @@ func (s *weighed) hasWorkingPod() bool {
 // worksElsewhere reports whether the attempt has shown that a new pod can work. A canary can crash late, so it must have passed.
 func (a *advance) worksElsewhere() bool {
 	inFirstStage := a.attempt.openStage() != nil && a.next.Passed == 0
-	return a.nodes.byEvidence[worksReached] > 0 && !inFirstStage
+	return a.nodes.count(nodesWithFreshProof) > 0 && !inFirstStage
 }

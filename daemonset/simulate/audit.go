@@ -134,6 +134,10 @@ func (s *simulation) followAttempt(plan daemonset.Plan) {
 	if !s.hasAttempt() || plan.Revision.Hash == "" {
 		return
 	}
+	var retried time.Time
+	if s.attempt != nil {
+		retried = s.attempt.Record.RetriedAt
+	}
 	if s.attempt == nil || s.attempt.Hashes[0] != plan.Revision.Hash {
 		s.attempt = s.loadAttempt(s.planner.Snapshot().Objects.Revisions, plan)
 		s.census.mark(s.nodes...)
@@ -141,6 +145,11 @@ func (s *simulation) followAttempt(plan daemonset.Plan) {
 	before := *s.attempt
 	if s.attempt.follow(plan); len(plan.Revisions) > 0 || !before.recorded {
 		s.markAffected(&before)
+	}
+	if !retried.Equal(s.attempt.Record.RetriedAt) { // the failed pods count as outdated now
+		for _, n := range s.nodes {
+			s.noteChange(n)
+		}
 	}
 }
 

@@ -116,7 +116,7 @@ func (a *attempt) follow(plan daemonset.Plan) {
 		a.unnamed = plan.Rollout.Tolerated > len(a.Record.Tolerated)
 	}
 	a.StableHashes = []string{a.Record.Stable}
-	if a.IsWayBack() || a.recorded && !a.Record.KeepStable {
+	if a.IsWayBack() || a.Record.Stable == "" || a.recorded && !a.Record.KeepStable {
 		a.stable = nil
 	}
 	a.useStoredStable()

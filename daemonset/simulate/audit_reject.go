@@ -63,12 +63,12 @@ func (a *attempt) canRestart(hash string, revisions []*appsv1.ControllerRevision
 	return specs[hash] != nil && reflect.DeepEqual(specs[hash], specs[a.Hashes[0]])
 }
 
-// failedBeforeRetry reports whether a retry replaces the pod, so that it no longer counts against the revision.
+// failedBeforeRetry reports whether a retry replaces the pod, so that it no longer counts against the revision. The attempt can be nil.
 func (a *attempt) failedBeforeRetry(pod *corev1.Pod, health rollout.Health) bool {
-	retried := a.Record.RetriedAt
-	if retried.IsZero() || rollout.UpdatedAt(pod).After(retried) {
+	if a == nil || a.Record.RetriedAt.IsZero() {
 		return false
 	}
+	retried := a.Record.RetriedAt
 	return slices.Contains(a.Record.UndoneOn, pod.Spec.NodeName) && rollout.UpdatedAt(pod).Before(retried) ||
-		health == rollout.NotReady && !rollout.ReadyChanged(pod).After(retried)
+		health == rollout.NotReady && rollout.ReadyChanged(pod).Before(retried)
 }

@@ -1,6 +1,10 @@
 package kube
 
-import corev1 "k8s.io/api/core/v1"
+import (
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+)
 
 // Wait says why a container waits.
 type Wait uint8
@@ -44,6 +48,9 @@ func WaitOf(c *corev1.ContainerStatus) Wait {
 func HasImage(c *corev1.ContainerStatus) bool {
 	return c.ImageID != "" || c.State.Waiting != nil && c.State.Waiting.Reason == "CreateContainerError"
 }
+
+// FirstReportTime is how long the kubelet needs to give a new pod its Ready condition, which is false at first.
+const FirstReportTime = 2 * time.Second
 
 // CrashLoopRestarts is the number of restarts from which a pod fails without waiting for a deadline. Single crashes happen all
 // the time, and so does a single restart after a reboot.
