@@ -25,7 +25,7 @@ func (a *attempt) hasUndoLeft(r *rollout.Record) bool {
 
 // returnBecomesUndo reports whether the user has just deployed the stable template, to which a rejection had returned the pods.
 func (a *attempt) returnBecomesUndo() bool {
-	return a.records.running && a.records.stored.ReturnFrom != "" && !a.ds.restoresStable
+	return a.records.running && a.records.stored.ReturnFrom != "" && a.rejected == ""
 }
 
 // undoneHashes returns the value of rollout.Attempt.UndoneHashes.
@@ -78,9 +78,14 @@ func (a *attempt) findSuspects() []rollout.Digest {
 // A bad node is the usual cause, and with a budget of one it would block each release. If the stable template is the cause, the next
 // bad release breaks a second node, but no third one.
 func (a *attempt) blamesOnlySuspect() bool {
-	last := &a.records.newest
+	switch last := &a.records.newest; {
+	case last.ReturnFrom == "", len(last.Sick) > 0: // a sick node can be the first suspect
+		return false
+	case a.sameRelease(last.ReturnFrom, last.Stable), a.hasTrustedRelease(last): // only the stable release has failed, or it would go to the next node
+		return false
+	}
 	budget := a.ds.budget(a.rollout.Desired)
-	return last.ReturnFrom != "" && len(last.Sick) == 0 && max(budget.MaxUnavailable, budget.MaxSurge) <= 1
+	return max(budget.MaxUnavailable, budget.MaxSurge) <= 1 // otherwise the next canary fits beside the suspect
 }
 
 // isDamageOfUndo reports whether an undo since the last record has created the pod, which is not known to work.

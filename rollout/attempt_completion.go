@@ -137,7 +137,7 @@ func (s *weighed) comesOrGoes() Reason {
 // needsHelp reports whether the update waits for a node that will not become complete by itself.
 func (s *weighed) needsHelp(c completion) bool {
 	switch {
-	case s.keepsFailingPod(), s.isOverdue(), s.evidence.isAboutPull():
+	case s.keepsFailingPod(), s.isOverdue(), s.outlastsOutage(), s.evidence.isAboutPull():
 		return true
 	case !c.isIncomplete():
 		return false

@@ -99,6 +99,15 @@ func (s *weighed) podSharesOutage() bool {
 	return s.hasOutageSymptoms(s.updated, s.newPod)
 }
 
+// outlastsOutage reports whether an outage still excuses an updated pod that has not been ready once in two deadlines. The
+// release gets no blame, but the user must know: old pods that never recover would hide a crashing canary for ever.
+func (s *weighed) outlastsOutage() bool {
+	if !s.podSharesOutage() || s.updated.ready() || wasEverReady(s.updated.Object) {
+		return false
+	}
+	return !s.isWithinDeadline(UpdatedAt(s.updated.Object).Add(s.deadline()))
+}
+
 // podOutageIsRecent reports whether old pods witness an outage, or did so less than a deadline ago.
 func (s *observed) podOutageIsRecent() bool {
 	r := &s.attempt.Record

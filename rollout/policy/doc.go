@@ -62,6 +62,7 @@
 //     readiness. If the node is down, the reason is NodeLost.
 //   - Flapping: the pod or its node became ready again, and its readiness changed once more a deadline later. The pod was not
 //     available and baked in between. The first deadline of a pod does not count, so this takes at least two.
+//   - CauseUnclear: old pods fail too, and the updated pod has not been ready once in two deadlines.
 //
 // An old pod that flaps in this way counts as broken if it blocks the update. If it is a stable pod, its node is sick.
 //

@@ -94,7 +94,7 @@ func TestNextStepIsForThisCluster(t *testing.T) {
 		},
 		{"stored abort of an earlier revision", updated, []change{stored("Updating", "It fails. If so, run: kubectl dsplan abort --namespace demo agent old")}, `agent old --kubeconfig=\S+$`},
 		{"stored undo", updated, []change{stored("CanaryIncomplete", "They wait. If not, run: "+undo)}, `not, run: kubectl dsplan abort --namespace demo agent \w+ --kubeconfig=\S+$`},
-		{"retry", moment{template: "v2", pods: "v1 v1", rejected: "v2"}, nil, `template. To try this one again, run: kubectl dsplan retry --namespace demo agent \w+ --kubeconfig=\S+$`},
+		{"retry", moment{template: "v2", pods: "v1 v1", rejected: "v2"}, nil, `template. A rollout undo needs --to-revision=\d. To try this one again, run: kubectl dsplan retry --namespace demo agent \w+ --kubeconfig=\S+$`},
 		{
 			"odd name",
 			moment{template: "v2", pods: "v2 v1 v1"},

@@ -56,7 +56,7 @@ func (h *history) undos() (all []action) {
 		if slices.Contains(targets, v) {
 			return
 		}
-		undo := func(h *history) { h.judge.userUndoes(); h.ship(v) }
+		undo := func(h *history) { h.judge.userUndoes(v); h.ship(v) }
 		targets, all = append(targets, v), append(all, always(verb+"-"+name, undo))
 		if !slices.Contains(h.badImages, v.image) {
 			all = append(all, always(verb+"-broken-"+name, func(h *history) { h.spoil(v); undo(h) }))

@@ -22,6 +22,8 @@ func TestEndings(t *testing.T) {
 		{steps: "bad! undo-broken-v1", want: "[v1] v1 v1 v1 TooManyFailed"},
 		{steps: "bad! undo-broken-v1 bad undo-v1 bad", want: "[v4] v1 v1 v1 StillBroken"},
 		{steps: "bad undo-broken-v1 bad bad bad bad", want: "[v6] [v1] v1 v1 StillBroken", steered: "[v6] v1 v1 v1 StillBroken"},
+		{steps: "bad undo-broken-v1 restart restart", want: "v1 [v1+4] v1 v1 StillBroken", steered: "[v1+4] v1 v1 v1 StillBroken"},
+		{steps: "good undo-v1! undo-broken-v2 undo-broken-v1", want: "v1 [v1] v2 v2 TooManyFailed"},
 		{steps: "good undo-v1 break", want: "v1 v1 v1 [v1] Updating"},
 
 		// The pods say which revision is stable.
@@ -29,12 +31,17 @@ func TestEndings(t *testing.T) {
 		{steps: "good! policy-off break policy-on", want: "v2 v2 v2 [v2] Complete"},
 		{steps: "good! policy-off bad! policy-on", want: "v2 v2 v2 v2 Rejected", steered: "[v3] v2 v2 v2 Rejected"},
 		{steps: "policy-off good policy-on undo-v1!", want: "v1 v2 v2 v2 Updating"},
+		{steps: "good good undo-v1!", want: "v1 v3 v3 v3 CanaryIncomplete"},
 		{steps: "good undo-v1! bad", want: "v1 v2 v2 v2 Rejected", steered: "v1 [v3] v2 v2 Rejected"},
 
 		// Old restarts are no failure.
 		{steps: "bad! undo-v1 outage!", want: "v1 v1 v1 v1 Complete"},
+		{steps: "bad! pause repair crash", want: "v2 v1 v1 v1 Paused"},
 		{steps: "bad repair! retry", want: "v2 v2 v2 v2 Complete"},
 		{steps: "bad retry", want: "v1 v1 v1 v1 Rejected", steered: "[v2] v1 v1 v1 Rejected"},
+
+		// Old pods that never recover hide no failure.
+		{steps: "bad! outage! break! break", want: "[v2] v1 [v1] [v1] ProgressDeadlineExceeded"},
 
 		// A restart is the same release, but needs its canary.
 		{steps: "restart!", want: "v1+2 v1 v1 v1 CanaryIncomplete"},

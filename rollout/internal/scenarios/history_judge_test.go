@@ -10,9 +10,6 @@ import (
 // aWhile is longer than the bake time, and than two deadlines.
 const aWhile = 11 * time.Minute
 
-// alarmTime is how long Stalled may take after a pod has broken. An outage delays the verdict by its length and two deadlines.
-const alarmTime = 15 * time.Minute
-
 type historyRule int
 
 const (
@@ -64,7 +61,8 @@ type nodePast struct {
 	brokenBy     defect // what broke it first
 	returnFailed bool   // see looksLikeBadNode
 
-	loopBegan   version   // the spec when the present pod began its first crash loop
+	looped, loopedBefore bool // the present pod has been in a crash loop; the same before the last deploy or retry
+
 	sawStalled  bool      // in the life of the present pod
 	silentSince time.Time // since when Stalled is missing; zero if it is not
 }
@@ -101,7 +99,9 @@ func (j *judge) see(now time.Time, s *sight) {
 		return
 	}
 	before := j.sight
-	j.sight = *s
+	if j.sight = *s; s.spec != before.spec {
+		j.beginUpdate()
+	}
 	for i := range j.nodes {
 		j.followPod(i, &before.pods[i])
 		j.followAlarm(i, now)
@@ -113,6 +113,12 @@ func (j *judge) see(now time.Time, s *sight) {
 	track(&j.workSince, now, s.allWork())
 }
 
+func (j *judge) beginUpdate() {
+	for i := range j.nodes {
+		j.nodes[i].loopedBefore = j.nodes[i].looped
+	}
+}
+
 // track notes since when something is true.
 func track(since *time.Time, now time.Time, isTrue bool) {
 	if *since = earlier(*since, now); !isTrue {
@@ -122,12 +128,12 @@ func track(since *time.Time, now time.Time, isTrue bool) {
 
 // checkStatus judges the last sight, which has lasted until now.
 func (j *judge) checkStatus(now time.Time) {
-	lasted := func(since time.Time, d time.Duration) bool { return !since.IsZero() && now.Sub(since) > d }
-	if j.stalled && j.phase != "Rejected" && lasted(j.workSince, aWhile) {
+	lasted := func(since time.Time) bool { return !since.IsZero() && now.Sub(since) > aWhile }
+	if j.stalled && j.phase != "Rejected" && lasted(j.workSince) {
 		j.violate(noFalseAlarm, "Stalled says %s", j.phase)
 	}
 	for i := range j.nodes {
-		if lasted(j.nodes[i].silentSince, alarmTime) {
+		if lasted(j.nodes[i].silentSince) {
 			j.violate(noSilentFailure, "%s crashes in the phase %s", j.pods[i].version, j.phase)
 		}
 	}
@@ -149,14 +155,14 @@ func (j *judge) followPod(i int, before *podTruth) {
 			j.checkAbort(n, j.spec)
 		}
 	case p.name != "" && p.name != before.name:
-		if n.replaced.loops && n.loopBegan != p.version { // the daemon crashed there before this template was deployed, and still did
+		if n.replaced.loops && n.loopedBefore { // the daemon crashed there before this template was deployed, and still did
 			n.brokenBy = cmp.Or(n.brokenBy, ofMishap)
 		}
-		n.sawStalled, n.silentSince, n.loopBegan = false, time.Time{}, version{}
+		n.sawStalled, n.silentSince, n.looped, n.loopedBefore = false, time.Time{}, false, false
 		j.checkTemplate(n, p.version)
 		j.checkBudget(n, p)
 	case p.loops:
-		n.loopBegan = cmp.Or(n.loopBegan, j.spec)
+		n.looped = true
 	}
 	if n.brokenBy = cmp.Or(n.brokenBy, p.defect); p.works() {
 		n.brokenBy, n.returnFailed = noDefect, false
@@ -250,13 +256,17 @@ func (j *judge) userRetries() {
 		image = j.refusals[len(j.refusals)-1].version.image
 	}
 	j.refusals = slices.DeleteFunc(slices.Clone(j.refusals), func(r refusal) bool { return r.version.image == image })
+	j.beginUpdate()
 	j.noteProven()
 }
 
 func (j *judge) userRestarts(v version) { j.restarted = v }
 
-func (j *judge) userUndoes() {
+func (j *judge) userUndoes(to version) {
 	j.restarted = version{}
+	if !j.hasWorked(to) { // that is just another release
+		return
+	}
 	for i := range j.nodes {
 		j.nodes[i].returnFailed = false
 	}

@@ -86,7 +86,7 @@ func (h *hearing) play(word string) {
 	verbs := map[string]func(){
 		"abort": j.userAborts, "retry": j.userRetries, "end": j.goodHadTime,
 		"spec":     func() { h.spec = v },
-		"undo":     func() { j.userUndoes(); h.spec = v },
+		"undo":     func() { j.userUndoes(v); h.spec = v },
 		"restart":  func() { j.userRestarts(v); h.spec = v },
 		"rollback": func() { j.programRollsBack(v); h.spec = v },
 		"steer":    func() { j.variant.steers = true },
@@ -96,7 +96,7 @@ func (h *hearing) play(word string) {
 		"crash":    func() { h.pods[0].ready = false },
 		"loop":     func() { h.pods[0].ready, h.pods[0].loops = false, true },
 		"break":    func() { h.pods[0].ready, h.pods[0].defect = false, ofMishap },
-		"wait":     func() { h.now = h.now.Add(alarmTime) },
+		"wait":     func() { h.now = h.now.Add(aWhile) },
 	}
 	if node, err := strconv.Atoi(verb); err == nil {
 		h.replace(&h.pods[node], v, strings.HasPrefix(value, "["))
