@@ -44,17 +44,21 @@ func (a api) admit(isCurrent bool) error {
 }
 
 func (a api) Observe(context.Context, types.NamespacedName) (daemonset.Objects, error) {
-	o := daemonset.Objects{DaemonSet: a.cache.spec.object, Revisions: a.cache.revisions}
-	for _, n := range a.cache.nodes {
+	return a.cache.objects(), nil
+}
+
+func (s *store) objects() daemonset.Objects {
+	o := daemonset.Objects{DaemonSet: s.spec.object, Revisions: s.revisions}
+	for _, n := range s.nodes {
 		o.Nodes = append(o.Nodes, n.object)
 	}
-	for _, p := range a.cache.pods {
+	for _, p := range s.pods {
 		o.Pods = append(o.Pods, p.object)
 	}
-	for _, p := range a.cache.pulls {
+	for _, p := range s.pulls {
 		o.Pods = append(o.Pods, p.object)
 	}
-	return o, nil
+	return o
 }
 
 func (a api) GetDaemonSet(context.Context, types.NamespacedName) (*appsv1.DaemonSet, error) {

@@ -12,26 +12,24 @@ type sickness struct {
 	sure     []string // the program must excuse these
 	possible []string // the program can excuse these
 	ever     []string // an old record can contain these
+	suspects []string // an undo has met these, so the program can keep them in the budget, or find them sick
 }
 
 func (k *checker) followSickness() {
-	proof := count(k.sites, func(s *site) bool { return k.done(s) && s.updated.created >= k.start }) > 0
+	proof := k.account.WayBack && count(k.sites, func(s *site) bool { return k.done(s) && s.updated.created >= k.start }) > 0
 	for _, s := range k.sites {
 		if k.isHealed(s) {
 			k.saw("a healed node", slices.Contains(k.sick.sure, s.name))
 			k.sick.possible, k.sick.sure = without(k.sick.possible, s.name), without(k.sick.sure, s.name)
 		}
-		if k.account.WayBack && s.works() && count(s.pods, func(p *pod) bool { return p.template != k.current && k.broken(s, p) }) > 0 {
-			k.suspects = with(k.suspects, s.name)
-		}
-		if k.canBeSick(s) && !k.mustWait() || proof && slices.Contains(k.suspects, s.name) && k.hasProblem(s) {
+		k.followSuspect(s)
+		if k.canBeSick(s) && !k.mustWait() || proof && k.canBeSuspect(s) && k.hasProblem(s) {
 			k.sick.possible, k.sick.ever = with(k.sick.possible, s.name), with(k.sick.ever, s.name)
 		}
-		if s.works() && k.wanted(s) && s.live == 1 && s.outdated != nil && s.outdated.hash == k.account.Stable && k.failsAlone(s, s.outdated) && !k.disturbance.isPossible {
+		if k.mustBeSick(s) {
 			k.sick.sure = with(k.sick.sure, s.name)
 		}
 	}
-	k.suspects = filter(k.suspects, func(name string) bool { return !k.worksAgain(k.site(name)) })
 	k.sick.sure = filter(k.sick.sure, func(name string) bool { // a program can forget a node that is no part of the update
 		s := k.site(name)
 		oneOfTwoWorks := s.live > 1 && s.updated == nil && count(s.pods, k.available) > 0 // a program can read either pod
@@ -44,6 +42,25 @@ func (k *checker) worksAgain(s *site) bool {
 	return k.done(s) && !k.hasProblem(s) && !k.stillSick(s) && !k.canBeOverdue(s) && !sharesOutage
 }
 
+// followSuspect notes a node to which a way back gives a new pod, until a later one finds the node working.
+func (k *checker) followSuspect(s *site) {
+	switch {
+	case !k.account.WayBack:
+	case s.updated == nil, s.outdated != nil, s.updated.created >= k.start:
+		k.sick.suspects = with(k.sick.suspects, s.name)
+	case k.isHealed(s):
+		k.sick.suspects = without(k.sick.suspects, s.name)
+	}
+}
+
+func (k *checker) canBeSuspect(s *site) bool { return slices.Contains(k.sick.suspects, s.name) }
+
+// mustBeSick reports whether a release on trial meets a stable pod that fails by itself.
+func (k *checker) mustBeSick(s *site) bool {
+	hasStablePod := s.live == 1 && s.outdated != nil && s.outdated.hash == k.account.Stable
+	return !k.account.WayBack && s.works() && k.wanted(s) && hasStablePod && k.failsAlone(s, s.outdated) && !k.disturbance.isPossible
+}
+
 // canBeSick reports whether a ready node has a problem with a pod that is known to work, and that this attempt has not touched.
 func (k *checker) canBeSick(s *site) bool {
 	return s.works() && slices.ContainsFunc(s.pods, func(p *pod) bool {
@@ -53,7 +70,7 @@ func (k *checker) canBeSick(s *site) bool {
 		case p.template == k.current:
 			return k.account.WayBack && p.created < k.began && k.failsAlone(s, p)
 		}
-		wasStable := p.hash == k.account.Stable || p.hash == k.stable || p.hash == k.previous || k.previousUnknown && slices.Contains(k.onceStable, p.hash)
+		wasStable := p.hash == k.account.Stable || slices.Contains(k.onceStable, p.hash)
 		forgotten := k.noRecord && k.account.WayBack // the program can have replaced its guess in this sync
 		return s.updated == nil && (wasStable || forgotten) && (k.failsAlone(s, p) || k.oldPodFlaps(p))
 	})

@@ -16,15 +16,13 @@ import (
 
 // ledger is what outlasts an attempt. The checker keeps a copy for each revision, because an older record applies after a loss.
 type ledger struct {
-	number           int64 // of the revision in the sync that stored this
-	stable, previous string
-	previousUnknown  bool // a record was lost
+	number int64 // of the revision in the sync that stored this
+	stable string
 	rejections
 }
 
 type rejections struct {
 	rejected []string // hashes, oldest first
-	release  string   // the last of them, if a sync has seen its template
 	orders   int64
 }
 
@@ -52,12 +50,8 @@ func (r *rejections) last() string {
 	return r.rejected[len(r.rejected)-1]
 }
 
-// rejects reports whether a template is rejected. The first revision has a made-up hash, which the controller cannot compute again.
-// Once that revision is deleted, the record knows its template only while it is the last rejected one.
 func (k *checker) rejects(t *template) bool {
-	return slices.ContainsFunc(k.rejected, func(hash string) bool {
-		return k.byHash[hash] == t && (hash != t.image() || k.revisionOf(hash) != nil || hash == k.release)
-	})
+	return slices.ContainsFunc(k.rejected, func(hash string) bool { return k.byHash[hash] == t })
 }
 
 func (k *checker) revisionOf(hash string) *appsv1.ControllerRevision {
@@ -80,25 +74,22 @@ func (k *checker) followRejections(planned daemonset.Revision) {
 		}
 		k.saw("a rejection that outlasts a lost record", len(k.rejected) > 0)
 	}
-	before, unsure := k.stable, k.previousUnknown
+	before := k.stable
 	k.followOrder(k.cache.spec.order)
-	if last := k.last(); last == k.release || k.revisionOf(last) != nil {
-		k.release = last
-	} else {
-		k.release = ""
-	}
 	k.current = k.cache.spec.template
 	k.isRejected, k.returns = k.rejects(k.current), false
 	if !k.isRejected || k.steers {
 		return
 	}
-	stable, guessed := k.revisionOf(k.stable), unsure && k.stable != before // a guess can take one more sync
+	stable, guessed := k.revisionOf(k.stable), k.stable != before // a guess can take one more sync
 	k.returns = stable != nil && (planned.Hash == k.stable || !guessed && k.trustsStable(stable))
 	if k.saw("a return", k.returns) {
 		k.current = k.byHash[k.stable]
 		k.check(planned.Hash == k.stable, "the pods do not return to the stable revision")
 	}
-	k.saw("a rejection without a stable revision", !k.returns)
+	if k.saw("a rejection without a stable revision", !k.returns) {
+		k.add(planned.Hash) // a deleted revision can come back with another hash
+	}
 }
 
 // trustsStable is false if another revision can have become stable without a readable record.
@@ -120,26 +111,24 @@ func (k *checker) followOrder(o order) {
 	case !k.obey(o):
 	case o.verb == "reject":
 		k.distrust(o.hash)
-	case k.saw("a retry", wasRejected) && o.hash == k.revision.Hash:
-		k.saw("a retry that forgets failed nodes", k.failed != nil)
-		k.retried, k.retriedFailure, k.failed = true, k.retriedFailure || len(k.failed) > 0, nil
+	case k.saw("a retry", wasRejected):
+		k.rejected = filter(k.rejected, func(hash string) bool { return k.byHash[hash] != k.byHash[o.hash] })
+		if k.byHash[o.hash] == k.byHash[k.revision.Hash] {
+			k.beginRetry()
+		}
 	}
 }
 
-// distrust takes a rejected revision out of the way back.
+// distrust follows the rejection of the stable revision. Any revision that was stable before can take its place.
 func (k *checker) distrust(hash string) {
-	if k.saw("a rejected previous revision", k.previous == hash) {
-		k.previous = ""
-	}
 	if !k.saw("a late order", k.stable == hash) {
 		return
 	}
-	k.stable, k.previous = k.previous, ""
+	if k.stable = ""; slices.Contains(k.onceStable, k.account.Stable) {
+		k.stable = k.account.Stable
+	}
 	if hash == k.revision.Hash { // its stages apply again, and a canary is not tolerated
 		k.wasStable, k.named = true, nil
-	}
-	if claim := k.account.Stable; k.previousUnknown && (claim == "" || slices.Contains(k.onceStable, claim)) {
-		k.stable = claim
 	}
 }
 
@@ -156,7 +145,7 @@ func (k *checker) followRollback() {
 	if k.saw("a rollback with keepSpec", due) {
 		k.saw("a rollback with keepSpec by steering", k.steers)
 		k.saw("a rollback with keepSpec for a custom owner", !k.owner.Empty())
-		k.noteFailedFix()
+		k.saw("a retry that fails again", k.retried)
 		k.add(k.revision.Hash)
 	}
 }
@@ -166,15 +155,14 @@ func (k *checker) mayRollBack() bool {
 	works := func(p *pod) bool { // a program can count a pod that terminates
 		return p.hash == k.stable && k.available(p) && (claimed || p.deleted == 0 && !slices.Contains(k.deleted, p))
 	}
-	excused := k.retriedFailure || k.retried && !claimed // the program can have counted more failed nodes at the retry
-	return !k.saw("a pause that delays a rejection", k.cache.spec.paused) && !k.saw("a retry that fails again", excused) &&
+	return !k.saw("a pause that delays a rejection", k.cache.spec.paused) &&
 		k.revisionOf(k.stable) != nil && (count(k.cache.pods, works) > 0 || k.stableWorked(claimed))
 }
 
 // stableWorked reports whether at most half of the nodes are sick, or no updated pod is available. In doubt, the claim of the program decides.
 func (k *checker) stableWorked(claimed bool) bool {
 	works := func(p *pod) bool {
-		return p.template == k.current && k.available(p) && (!claimed || p.deleted == 0 && !slices.Contains(k.deleted, p))
+		return k.isUpdated(p) && k.available(p) && (!claimed || p.deleted == 0 && !slices.Contains(k.deleted, p))
 	}
 	nodes := count(k.sites, func(s *site) bool { return len(s.pods) > 0 || k.current.mayStartOn(s.node) })
 	nothingToLose := count(k.cache.pods, works) == 0
@@ -182,10 +170,6 @@ func (k *checker) stableWorked(claimed bool) bool {
 		return 2*len(k.sick.sure) <= nodes || k.saw("a rollback although most nodes are sick", nothingToLose)
 	}
 	return 2*len(k.sick.ever) <= nodes || nothingToLose
-}
-
-func (k *checker) noteFailedFix() {
-	k.saw("a fix that fails during an undo", k.stable == k.undoTarget && count(k.cache.pods, func(p *pod) bool { return p.hash == k.undone }) > 0)
 }
 
 // checkRejection compares the account with the list of the checker.

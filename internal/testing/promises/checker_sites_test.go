@@ -38,7 +38,7 @@ func (k *checker) findSites(revision daemonset.Revision) {
 		s.pods = append(s.pods, p)
 		switch {
 		case k.saw("a terminating pod", p.deleted != 0), slices.Contains(k.deleted, p):
-		case p.template == k.current:
+		case k.isUpdated(p):
 			s.updated, s.live = p, s.live+1
 		default:
 			s.outdated, s.live = p, s.live+1
@@ -119,7 +119,7 @@ func (k *checker) reached(s *site) bool {
 	case s.live == 0 && k.kept() == deletedTemplate && count(s.pods, func(p *pod) bool { return p.template == k.current && p.created < k.began }) > 0:
 		return false // after a late order, the node waits for its turn
 	case s.updated != nil:
-		return !k.wayBack || s.updated.created >= k.began
+		return k.stable != k.revision.Hash || s.updated.created >= k.began
 	}
 	return s.live == 0 && (k.needsPod(s) || s.down() && len(s.pods) > 0)
 }
@@ -127,9 +127,9 @@ func (k *checker) reached(s *site) bool {
 // downUntouched reports whether the node still has the outdated pod with which it went down, and had no updated one then.
 func (k *checker) downUntouched(s *site) bool {
 	changed := func(p *pod) bool {
-		return p.template == k.current && p.created <= s.node.since || p.deleted != 0 && p.deleted <= s.node.since
+		return k.isUpdated(p) && p.created <= s.node.since || p.deleted != 0 && p.deleted <= s.node.since
 	}
-	return s.down() && count(s.pods, changed) == 0 && count(s.pods, func(p *pod) bool { return p.template != k.current }) > 0
+	return s.down() && count(s.pods, changed) == 0 && count(s.pods, func(p *pod) bool { return !k.isUpdated(p) }) > 0
 }
 
 // hasRun reports whether a container has started since the pod got its template.

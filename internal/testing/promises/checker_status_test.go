@@ -57,6 +57,8 @@ func (k *checker) canLeaveOut(s *site, why rollout.Reason) bool {
 		return passes && !broken && s.node.created > k.start && k.now-s.node.created < k.deadline
 	case "NodeRemoved":
 		return passes && s.node == nil
+	case "Rejected":
+		return k.hasOtherRelease(s)
 	case "NodeDown":
 		return s.down() && !k.reached(s)
 	}
@@ -67,7 +69,7 @@ func (k *checker) canNeedHelp(s *site, why rollout.Reason) bool {
 	switch why {
 	case "Sick":
 		blamed := slices.Contains(k.blamed, s.name) // it has failed before it turned out to be sick
-		return k.stillSick(s) && (k.tolerate == "" || k.saw("a held sick node", s.held)) || blamed && k.canLeaveOut(s, why)
+		return k.stillSick(s) && (k.tolerate == "" || k.saw("a held sick node", s.held) || k.saw("a suspect in the budget", k.canBeSuspect(s))) || blamed && k.canLeaveOut(s, why)
 	case "StuckTerminating":
 		return k.stuck(s)
 	case "Tolerated":
@@ -98,7 +100,8 @@ func (k *checker) checkDeadEnds() {
 		k.check(count(k.sites, k.canBeOverdue) > 0 && len(k.account.NeedHelp) > 0, "ProgressDeadlineExceeded without an overdue node")
 	case k.says("StillBroken"):
 		many := k.saw("the daemon is broken on many nodes", excused > min(2, count(k.sites, k.proves)))
-		k.check(many || k.account.Stage > 0 || k.tolerate == "" && excused > 0, "8: StillBroken although few nodes are broken")
+		inBudget := count(k.sites, func(s *site) bool { return k.excused(s) && (k.tolerate == "" || k.canBeSuspect(s)) })
+		k.check(many || k.account.Stage > 0 || inBudget > 0, "8: StillBroken although few nodes are broken")
 		k.check(len(k.sick.possible)+len(k.tolerated) > 0, "8: StillBroken without a sick node")
 	case k.says("CanariesLost") && !k.noRecord:
 		harmed := count(k.met, func(name string) bool {

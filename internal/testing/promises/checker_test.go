@@ -1,6 +1,7 @@
 package promises_test
 
 import (
+	"maps"
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -21,6 +22,7 @@ type checker struct {
 	created, deleted []*pod           // writes that the cache does not show yet
 	patched          []*pod
 	tokens           map[string]daemonset.Revision // the attempt for which each request was made
+	askOutdated      func() []string               // returns the pods that the program calls outdated
 
 	memory
 	ledgers map[string]ledger // by revision
@@ -32,20 +34,20 @@ type checker struct {
 	// These fields only count cases.
 	lastOrder                    order
 	lastTemplate, rolledBackFrom *template
-	undone, undoTarget           string
 
 	// These fields describe the running sync.
 	*rules
-	now        int
-	current    *template          // that the pods must get
-	isRejected bool               // the template of the DaemonSet is rejected
-	returns    bool               // the pods return from it to the stable revision
-	account    *daemonset.Rollout // nil between syncs
-	sites      []*site
-	halted     bool // the status says that no policy applies now
-	unrecorded bool // the write of the record failed
-	podWrites  int
-	replaces   *site // on which the last write has replaced the outdated pod
+	now         int
+	current     *template          // that the pods must get
+	isRejected  bool               // the template of the DaemonSet is rejected
+	returns     bool               // the pods return from it to the stable revision
+	account     *daemonset.Rollout // nil between syncs
+	sites       []*site
+	retriedPods []*pod // these count as outdated, although they have the current template
+	halted      bool   // the status says that no policy applies now
+	unrecorded  bool   // the write of the record failed
+	podWrites   int
+	replaces    *site // on which the last write has replaced the outdated pod
 }
 
 type memory struct {
@@ -56,32 +58,31 @@ type memory struct {
 }
 
 type attempt struct {
-	revision       daemonset.Revision
-	start, began   int // the program can take any time between these as the start
-	opened         int
-	wayBack        bool
-	retried        bool // the attempt has continued after a rejection
-	retriedFailure bool // nodes had failed at that time
-	wasStable      bool // a late order has rejected the revision
-	waited         bool // a node has kept its old pod while the status asked for the approval
-	firstRecord    bool // the revision had no record, so nothing shows that its approval was used
-	knownStages    []stage
-	passed         int
-	mostNodes      int            // the largest number of counted nodes
-	formerSize     int            // how many members the stages could choose before they changed
-	fewOldNodes    bool           // the stages have changed, so a new node can be a member already
-	newPools       []string       // at some time, only new nodes could be their canaries
-	touched        []string       // nodes on which the update has started
-	victims        []string       // nodes that lost a working pod as members of a stage with a size
-	failed         []string       // nodes that the program must remember
-	blamed         []string       // nodes that it can remember
-	suspects       []string       // nodes whose pod was broken before an undo
-	outages        []int          // when nodes went down together
-	withoutPod     map[string]int // since when
+	revision     daemonset.Revision
+	start, began int // the program can take any time between these as the start
+	opened       int
+	wayBack      bool
+	wasStable    bool // a late order has rejected the revision
+	waited       bool // a node has kept its old pod while the status asked for the approval
+	firstRecord  bool // the revision had no record, so nothing shows that its approval was used
+	knownStages  []stage
+	passed       int
+	mostNodes    int            // the largest number of counted nodes
+	formerSize   int            // how many members the stages could choose before they changed
+	fewOldNodes  bool           // the stages have changed, so a new node can be a member already
+	newPools     []string       // at some time, only new nodes could be their canaries
+	touched      []string       // nodes on which the update has started
+	victims      []string       // nodes that lost a working pod as members of a stage with a size
+	failed       []string       // nodes that the program must remember
+	blamed       []string       // nodes that it can remember
+	outages      []int          // when nodes went down together
+	withoutPod   map[string]int // since when
 
 	turns             map[string]int // since when nodes are known to have their turn
 	stage, stageSince int            // of the status
 	hadNoStages       bool           // in the last sync
+
+	retry
 
 	disturbance   disturbance
 	waitedForPods bool // the status has said so
@@ -111,6 +112,7 @@ func (k *checker) beginSync(now int, plan *daemonset.Plan) {
 			account.Stable, k.cache.spec.paused, account.Account, account.Message)
 	}
 	k.followRejections(revision)
+	k.followRetry(plan)
 	k.findPullHistory(revision)
 	k.findSites(revision)
 	if k.log != nil {
@@ -185,9 +187,11 @@ func (k *checker) followAttempt(revision daemonset.Revision) {
 	}
 	if lost {
 		k.sick.sure, k.sick.possible = nil, k.sick.ever
+		k.sick.suspects = slices.Collect(maps.Keys(k.known)) // an older record can be that of an undo
 	}
 	k.followBlame()
 	k.checkStable()
+	k.checkWayBack()
 	k.mostNodes = max(k.mostNodes, count(k.sites, k.counted))
 	for _, s := range k.sites {
 		if s.updated != nil {
@@ -205,81 +209,6 @@ func (k *checker) followBlame() {
 	k.followSickness()
 	k.followTolerated()
 	k.followUnsteadyPods()
-}
-
-// checkLastPods checks that maxFailed applies to the last nodes, too, before a new revision becomes stable.
-func (k *checker) checkLastPods() {
-	if k.maxFailed == 0 || k.stable == "" {
-		return
-	}
-	k.check(count(k.sites, k.fails) < k.maxFailed, "4: a revision becomes stable although too many have failed")
-	lost := count(k.sites, func(s *site) bool { return k.lost(s) && s.node.created <= k.start && k.failsWithoutOutage(s) })
-	k.check(lost < k.maxFailed, "4: a revision becomes stable while its nodes share an outage")
-	for _, s := range filter(k.sites, func(s *site) bool { return k.candidate(s) && k.reached(s) && s.node.created <= k.start }) {
-		k.check(k.done(s) || k.excused(s) || k.canFail(s), "4: a revision becomes stable before its last pods have a result")
-	}
-}
-
-// guessStable accepts what a program can conclude without a record: a revision that was stable or complete, or that of the oldest pod.
-func (k *checker) guessStable() {
-	claim := k.account.Stable
-	isOldest := func(p *pod) bool {
-		return p.hash == claim && (count(k.cache.pods, func(o *pod) bool { return o.born < p.born }) == 0 ||
-			count(k.cache.pods, func(o *pod) bool { return o.created < p.created }) == 0)
-	}
-	k.previousUnknown = true
-	for _, p := range k.cache.pods {
-		if claim == k.revision.Hash { // the guess can have become the previous revision at once
-			k.onceStable = with(k.onceStable, p.hash)
-		}
-	}
-	wasComplete := func(c appsv1.DaemonSetCondition) bool { return c.Type == "Steered" && c.Reason == claim }
-	if claim == "" || slices.ContainsFunc(k.cache.spec.object.Status.Conditions, wasComplete) ||
-		slices.Contains(k.saved.onceStable, claim) || count(k.cache.pods, isOldest) > 0 {
-		k.stable = claim
-	}
-}
-
-// checkStable checks which revisions are a way back, because those need no stages.
-func (k *checker) checkStable() {
-	hash, done := k.revision.Hash, count(k.sites, k.done)
-	behind := count(k.sites, func(s *site) bool {
-		return s.works() && s.outdated != nil && k.current.mayStartOn(s.node) && !k.excused(s) && !k.canToleratePull(s)
-	})
-	k.followUndo()
-	if k.account.Stable != k.stable {
-		k.check(k.account.Stable == hash && behind == 0 && 2*done > k.desired(), "3: a revision becomes stable without evidence")
-		waiting := count(k.sites, func(s *site) bool { return k.current.mayStayOn(s.node) && s.outdated != nil && s.updated == nil })
-		released := k.approved() && k.partition.of(k.desired()) == 0
-		k.check(waiting == 0 || released || slices.Contains(k.onceStable, hash), "3: an outage of the waiting nodes makes a revision stable")
-		k.check(!k.waited || k.approved() || slices.Contains(k.onceStable, hash), "7: a revision becomes stable because the waiting nodes have left")
-		k.checkLastPods()
-		k.stable, k.previous, k.previousUnknown = hash, k.stable, false
-	}
-	if k.says("AwaitingApproval") && k.stable != "" {
-		k.saw("an approval that only new pods await", k.waited && behind == 0)
-		k.waited = k.waited || behind > 0
-	}
-	stopped := k.cache.spec.paused || k.now >= k.closes && k.now < k.opens || k.account.Failed > 0
-	restWaits := count(k.sites, k.proves) < len(k.sites) && (stopped || k.account.Stage > 0 || k.partition.of(len(k.sites)) > 0)
-	k.check(k.stable == hash || !k.says("Complete") || 2*count(k.sites, k.proves) <= len(k.sites) || restWaits, "6: a complete revision is not stable")
-	k.wayBack, k.onceStable = hash == k.stable, with(k.onceStable, k.stable)
-	k.check(k.account.WayBack == k.wayBack, "6: the status is wrong about the way back")
-	k.check(!k.wayBack || k.account.Stage == 0 && !k.says("AwaitingApproval", "CanaryIncomplete", "PartitionReached"), "6: the way back waits")
-}
-
-// followUndo makes the previous revision stable as soon as it is current. If that revision is unknown, the status can also mean
-// that an earlier one has become stable again.
-func (k *checker) followUndo() {
-	hash := k.revision.Hash
-	switch {
-	case k.saw("a return to the previous revision", hash == k.previous && hash != k.stable && !k.previousUnknown):
-		k.check(k.account.Stable == hash, "6: an undo does not make the previous revision stable when it begins")
-		k.undone, k.undoTarget = k.stable, hash
-		k.stable, k.previous = hash, ""
-	case k.previousUnknown && hash != k.stable && hash == k.account.Stable && slices.Contains(k.onceStable, hash):
-		k.stable, k.previous = hash, ""
-	}
 }
 
 func (k *checker) approved() bool {
@@ -360,7 +289,9 @@ func (k *checker) checkPools(st stage) {
 	for _, pool := range pools {
 		sites := filter(k.sites, func(s *site) bool { return s.node != nil && s.node.poolIn(st) == pool })
 		desired := count(sites, func(s *site) bool { return k.current.mayStartOn(s.node) })
-		working := count(sites, func(s *site) bool { return k.candidate(s) && !k.excused(s) && (st.perLabel == "" || !k.maySick(s)) })
+		working := count(sites, func(s *site) bool {
+			return k.candidate(s) && !k.excused(s) && !k.canToleratePull(s) && (st.perLabel == "" || !k.maySick(s))
+		})
 		k.saw("a pool without a working node", working == 0 && desired > 0 && st.perLabel != "")
 		k.check(count(sites, k.baked) >= min(st.size.of(desired), working), "3: a stage passes with too few baked pods")
 		onlyNew := k.fewOldNodes || slices.Contains(k.newPools, pool)
@@ -376,8 +307,8 @@ func (k *checker) followNewPools() {
 	}
 	for _, pool := range k.pools(k.stages[0]) {
 		if !slices.ContainsFunc(k.sites, func(s *site) bool {
-			rejectsPull := s.pull != nil && s.pull.state == rejected // a canary then chooses another node
-			return k.candidate(s) && s.node.poolIn(k.stages[0]) == pool && !s.node.held && !k.joined(s) && !k.maySick(s) && !k.isTolerated(s) && !rejectsPull
+			cannotPull := s.pull != nil && s.pull.state == rejected || k.canToleratePull(s) // a canary then chooses another node
+			return k.candidate(s) && s.node.poolIn(k.stages[0]) == pool && !s.node.held && !k.joined(s) && !k.maySick(s) && !k.isTolerated(s) && !cannotPull
 		}) {
 			k.newPools = with(k.newPools, pool)
 		}

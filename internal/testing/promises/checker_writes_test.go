@@ -31,6 +31,7 @@ func (k *checker) podDeleted(p *pod) {
 		k.check(s.updated == nil || s.live > 2 || !p.ready || k.available(s.updated), "1: a surge ends before the updated pod is available")
 	default:
 		k.saw("an excluded pod in its turn", excluded)
+		k.saw("a pod that a retry replaces", p.template == k.current)
 		k.check(p == s.outdated, "an updated pod is deleted")
 		k.checkReplacement(s)
 	}
@@ -38,7 +39,6 @@ func (k *checker) podDeleted(p *pod) {
 
 func (k *checker) rolledBack(to *template) {
 	k.saw("a rollback", true)
-	k.noteFailedFix()
 	k.rolledBackFrom = k.current
 	k.check(!k.keepSpec, "the template is written with keepSpec")
 	k.check(!k.isRejected, "a rejected template is rolled back")
@@ -185,9 +185,35 @@ func (k *checker) checkRepairs() {
 	for _, s := range k.sites {
 		if s.live == 1 && s.outdated != nil && !s.outdated.ready && k.current.mayStayOn(s.node) && !s.is(unreachable) && !s.node.held {
 			k.saw("a repair on the way back", true)
-			k.check(s.started || k.waitsForMethod(s) || k.keepsPodWithoutImages(s), "6: an unready pod stays on the way back")
+			k.check(s.started || k.canKeepUnreadyPod(s), "6: an unready pod stays on the way back")
 		}
 	}
+}
+
+func (k *checker) canKeepUnreadyPod(s *site) bool {
+	return k.waitsForMethod(s) || k.keepsPodWithoutImages(s) || k.hasOtherRelease(s) ||
+		k.saw("an unready pod that waits for the result of an undo", k.canRecover(s) && !k.undoWorks())
+}
+
+// undoWorks reports whether the way back has given a node a working pod, and can have failed on none.
+func (k *checker) undoWorks() bool {
+	works := func(s *site) bool { return k.worksAgain(s) && k.proves(s) && s.updated.created >= k.began }
+	return count(k.sites, works) > 0 && count(k.sites, k.canFail) == 0
+}
+
+// canRecover reports whether an unready pod can work again by itself, so that replacing it is a risk.
+func (k *checker) canRecover(s *site) bool {
+	p := s.outdated
+	hasWorked, isNew := slices.Contains(k.onceStable, p.hash), max(p.since, s.node.since) > k.start
+	if k.broken(s, p) || s.down() {
+		return hasWorked && isNew
+	}
+	return hasWorked || isNew
+}
+
+// hasOtherRelease reports whether a return can leave the node alone, because its pod is neither rejected nor broken.
+func (k *checker) hasOtherRelease(s *site) bool {
+	return k.returns && s.works() && s.isUntouched() && !k.rejects(s.outdated.template) && !k.broken(s, s.outdated)
 }
 
 // keepsPodWithoutImages reports whether the update has left out the node because of its pull. Its pod then stays until it is broken.

@@ -5,6 +5,7 @@
 // It decides by itself which nodes are sick, and checks the reason of each node that the status names.
 // It decides when an outage of nodes or of old pods can explain a failure, and when the update must wait for one.
 // It also keeps its own list of rejected revisions, while the user aborts and retries, and a deploy tool erases the orders.
+// It accepts any revision that has been stable as a way back. The search of histories in rollout/internal/scenarios judges where undos lead.
 //
 // TestMethods has the same cluster, user and checker. It adds steps, analysis, pre-pull, gates, updates in place and cordoned nodes.
 // Pull pods meet full nodes, a full quota and errors of the registry. The user removes a lasting problem only if the status names it.

@@ -56,7 +56,8 @@ func (k *checker) canLackImage(s *site) bool {
 	return waits && k.now-since >= startGrace && s.outdated != nil && !s.hasPulled()
 }
 
-// canToleratePull reports whether the node can have been tolerated in this sync. The status need not name it once the revision is stable.
+// canToleratePull reports whether the node can have been tolerated in this sync. The status need not name it once its stage has
+// passed, which gives the pull a longer deadline, or once the revision is stable.
 func (k *checker) canToleratePull(s *site) bool {
 	return k.tolerate != "" && k.account.Tolerated > 0 && k.canLackImage(s) && !k.mustFailPull(s)
 }

@@ -19,7 +19,9 @@ func (k *checker) readMethods(s *site, revision daemonset.Revision) {
 	}
 	s.requested = k.gate && k.isCurrent(s.outdated.request, revision)
 	if k.prePull || k.inPlace {
-		s.pull = find(k.cache.pulls, func(p *pull) bool { return p.owner == s.outdated.object.UID && p.template == k.current })
+		s.pull = find(k.cache.pulls, func(p *pull) bool {
+			return p.owner == s.outdated.object.UID && p.template == k.current && !slices.Contains(k.retriedPulls, p.object.Name)
+		})
 	}
 }
 
@@ -114,7 +116,7 @@ func (k *checker) podRequested(p *pod, token string) {
 // checkSickRequest checks that a sick node gets its request after the working nodes, because its gate holds it for ever.
 // A stage can have chosen it while other pods were broken.
 func (k *checker) checkSickRequest(s *site) {
-	if k.tolerate == "" || !k.mustExcuse(s) || !s.works() || len(k.stages) > 0 && !k.wayBack {
+	if k.tolerate == "" || !k.mustExcuse(s) || k.canBeSuspect(s) || !s.works() || len(k.stages) > 0 && !k.wayBack {
 		return
 	}
 	k.saw("a sick node gets the last request", true)
@@ -168,7 +170,7 @@ func (k *checker) checkReplacement(s *site) {
 func (p *program) checkStop(stopped *pod) {
 	k, n := p.checker, p.node(stopped.node)
 	s := k.site(stopped.node)
-	if k.replaces != s || n == nil || s.node == nil {
+	if k.replaces != s || n == nil || s.node == nil || s.outdated == nil {
 		return
 	}
 	p.saw("a replaced unfinished patch", stopped.patches > 0 && !stopped.running)

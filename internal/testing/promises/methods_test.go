@@ -32,7 +32,7 @@ var methodCases = []string{
 	"a named obstacle", "a named refusal", "an undo without a pull", "a denied patch", "a patch of a pod without a generation",
 	"a replaced pod with a startup probe", "a cordoned node in the budget", "a broken pod on a held node",
 	"an added node", "a pod of a removed node", "a later stage passes", "a stage with several pools passes", "a stable pod", "a return",
-	"CauseUnclear", "a tolerated canary without its image", "a tolerated bad image",
+	"CauseUnclear", "a pause that delays a rejection", "a tolerated bad image",
 }
 
 func TestMethods(t *testing.T) {
@@ -43,7 +43,9 @@ func TestMethods(t *testing.T) {
 
 // TestMethodsWithRareSeeds runs seeds whose case is too rare for TestMethods.
 func TestMethodsWithRareSeeds(t *testing.T) {
-	for seed, name := range map[int]string{312855: "only a new canary beside a tolerated node", 2808: "a tolerated proven canary"} {
+	for seed, name := range map[int]string{
+		312855: "only a new canary beside a tolerated node", 2808: "a tolerated proven canary", 484: "a tolerated canary without its image",
+	} {
 		r := &report{seen: map[string]bool{}}
 		run(t.Context(), seed, dice.anySetupWithMethods, r)
 		assert.Empty(t, r.failure, seed)

@@ -34,13 +34,13 @@ var cases = []string{
 	"Complete with a Sick node", "Complete with a Tolerated node", "an end with a defect",
 	"a stage with several pools passes", "a pool without a working node", "a removed baked canary",
 	"Rejected", "an abort with keepSpec", "an abort that writes the template", "an abort in one request", "an abort during a pause",
-	"a late order", "a rejected previous revision", "a malformed order", "a replayed order", "a restored template",
+	"a late order", "a malformed order", "a replayed order", "a restored template",
 	"an order erased before it is recorded", "an order erased after it is recorded", "a rejection that outlasts a lost record",
 	"a rejection under steering", "a rejection without a record", "a rejection without a stable revision",
 	"a return", "a restored pod", "a return within the budget", "a return for a custom owner", "a return during a pause", "a return that ends",
 	"a rollback with keepSpec", "a rollback with keepSpec by steering", "a rollback with keepSpec for a custom owner",
-	"a pause that delays a rejection", "a rejected template that is applied again", "a rolled back template that is applied again", "a hotfix",
-	"a retry", "a retry that forgets failed nodes", "a retry that fails again", "an end after a retry", "a fix that fails during an undo",
+	"a rejected template that is applied again", "a rolled back template that is applied again", "a hotfix",
+	"a retry", "a retry that forgets failed nodes", "a retry that fails again", "an end after a retry", "a pod that a retry replaces",
 	"an advised abort", "an advised resume", "an approval that only new pods await", "keepStable with a deleted revision",
 	"CauseUnclear", "a backend outage", "an updated pod in a shared outage", "a pod that must not fail in an outage", "an end of a shared outage",
 	"a pod in the grace after an outage", "an outage that spares the updated pods", "a wait for witnesses",
@@ -49,6 +49,7 @@ var cases = []string{
 	"a node that is down before its early pod ran", "a pod that can keep its node down", "a pod that never ran in a shared outage",
 	"an outage before any updated pod", "an outage soon after another", "a witness from before the attempt",
 	"a pod that crashed long before its node went down", "an outage of one node",
+	"left out: Rejected", "a suspect in the budget", "an unready pod that waits for the result of an undo",
 }
 
 func TestPromises(t *testing.T) { runSeeds(t, 1000, dice.anySetup, cases) }
@@ -131,7 +132,7 @@ func run(ctx context.Context, seed int, choose func(dice) *setup, r *report) {
 	p := &program{cluster: c, user: u}
 	p.checker = &checker{
 		setup: c.setup, report: r, cache: &p.cache, byHash: c.byHash, known: map[string]*node{}, ledgers: map[string]ledger{},
-		tokens: map[string]daemonset.Revision{}, pullHistories: map[daemonset.Revision]*pullHistory{},
+		tokens: map[string]daemonset.Revision{}, pullHistories: map[daemonset.Revision]*pullHistory{}, askOutdated: p.outdatedPods,
 	}
 	r.noteSetup(c.setup)
 	u.install()

@@ -186,7 +186,7 @@ func (u *user) awaitsReturn() bool {
 func phaseOfPods(r *daemonset.Rollout) string {
 	switch {
 	case r.Phase != "Rejected":
-	case strings.Contains(r.Message, "The pods have the stable revision"):
+	case strings.Contains(r.Message, " pods have the stable revision"):
 		return "Complete"
 	case strings.Contains(r.Message, "Repair the nodes, or correct the template."):
 		return "StillBroken"
