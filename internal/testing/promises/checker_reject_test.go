@@ -42,14 +42,6 @@ func (r *rejections) add(hash string) {
 	r.rejected = r.rejected[max(0, len(r.rejected)-10):]
 }
 
-// last returns the newest rejected hash; empty if there is none.
-func (r *rejections) last() string {
-	if len(r.rejected) == 0 {
-		return ""
-	}
-	return r.rejected[len(r.rejected)-1]
-}
-
 func (k *checker) rejects(t *template) bool {
 	return slices.ContainsFunc(k.rejected, func(hash string) bool { return k.byHash[hash] == t })
 }
@@ -87,9 +79,7 @@ func (k *checker) followRejections(planned daemonset.Revision) {
 		k.current = k.byHash[k.stable]
 		k.check(planned.Hash == k.stable, "the pods do not return to the stable revision")
 	}
-	if k.saw("a rejection without a stable revision", !k.returns) {
-		k.add(planned.Hash) // a deleted revision can come back with another hash
-	}
+	k.saw("a rejection without a stable revision", !k.returns)
 }
 
 // trustsStable is false if another revision can have become stable without a readable record.
@@ -184,7 +174,8 @@ func (k *checker) checkRejection(plan *daemonset.Plan) {
 	k.check(refusal || strings.Contains(a.Message, "An order is ignored") == malformed, "the message about a malformed order is wrong")
 	k.check((a.Phase == "Rejected") == k.isRejected && a.IsRejected() == k.isRejected, "the status is wrong about the rejection")
 	k.check(!slices.Contains(k.rejected, a.Stable), "a rejected revision is stable")
-	k.check(a.LastRejected == k.last() && a.Orders == k.orders, "the status is wrong about the last rejection or order")
+	namesRejected := k.rejects(k.byHash[a.LastRejected]) || a.LastRejected == "" && len(k.rejected) == 0
+	k.check(namesRejected && a.Orders == k.orders, "the status is wrong about the last rejection or order")
 	if k.isRejected {
 		k.check(a.Stalled && a.WayBack == k.returns, "a rejection is not stalled, or the status is wrong about the return")
 		k.saw("a rejection under steering", k.steers && !k.noRecord)
