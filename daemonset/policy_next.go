@@ -99,6 +99,7 @@ func (a *attempt) newRecord(last *rollout.Record) rollout.Record {
 	}
 	if r.Stable != last.Stable && a.wasUnwatched() {
 		r.Previous = last.Stable
+		a.forgetUndone(&r)
 	}
 	isUndo := a.goesBack(&r)
 	r.Undoing = isUndo && a.hasUndoLeft(&r)
@@ -159,6 +160,7 @@ func (a *attempt) storeRecord(plan *Plan) {
 		}
 	}
 	r.Cause = a.nextCause(&r)
+	a.forgetUndone(&r)
 	a.noteReleases(&r)
 	if a.givesUp && a.keepsSpec() && a.hasTrustedRelease(&r) {
 		// The release has worked, so its restart has failed for another reason, such as a bad ConfigMap. The next one may try again.

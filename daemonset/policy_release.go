@@ -77,6 +77,18 @@ func (a *attempt) trustedReleases(r *rollout.Record) (stable, previous rollout.D
 	return stable, a.releaseOf(r.Previous)
 }
 
+// forgetUndone ends the trust in a release once the one before it is stable again, even if no ordinary undo has led there.
+// That can be a restart during the undo, or an undo without the policy.
+func (a *attempt) forgetUndone(r *rollout.Record) {
+	last := &a.records.stored
+	if r.Stable == last.Stable {
+		return
+	}
+	if _, previous := a.trustedReleases(last); previous != 0 && a.releaseOf(r.Stable) == previous {
+		r.Previous = ""
+	}
+}
+
 // hasTrustedRelease reports whether the current revision differs from the stable or the previous one at most by a restart.
 func (a *attempt) hasTrustedRelease(r *rollout.Record) bool {
 	stable, previous := a.trustedReleases(r)
@@ -149,8 +161,8 @@ func (a *attempt) noteReleases(r *rollout.Record) {
 	for _, hash := range r.Rejected {
 		if isRejectedAlone(r, hash) {
 			releases[hash] = 0
-		} else {
-			releases[hash] = a.releaseOf(hash)
+		} else if release := a.releaseOf(hash); release != 0 { // an older program can have left no digest
+			releases[hash] = release
 		}
 	}
 	r.RejectedReleases = releases

@@ -19,13 +19,13 @@ func forgetFailures(r *rollout.Record) {
 	r.Awaited, r.PullWaits = nil, nil // creates and pulls get a new deadline
 }
 
-// beginsRetry reports whether an order that is not stored yet has cleared the failures of the running attempt.
+// beginsRetry reports whether an order that is not stored yet has ended the rejection of the running attempt.
 func (a *attempt) beginsRetry() bool {
 	r := &a.records
-	return r.running && len(r.stored.Failed) > 0 && len(r.newest.Failed) == 0
+	return r.running && slices.Contains(r.stored.Rejected, r.hash) && !slices.Contains(r.newest.Rejected, r.hash)
 }
 
-// isRetry reports whether the running attempt has continued after a failure.
+// isRetry reports whether the running attempt has continued after a rejection.
 func (a *attempt) isRetry() bool {
 	return a.beginsRetry() || a.records.running && !a.records.newest.RetriedAt.IsZero()
 }
@@ -37,8 +37,11 @@ func (a *attempt) replacesUpdated(obj *corev1.Pod) bool {
 	}
 	r := &a.records.newest
 	beforeRetry := func(t time.Time) bool { return a.beginsRetry() || t.Before(r.RetriedAt) }
-	if slices.Contains(r.UndoneOn, obj.Spec.NodeName) { // the pod can be ready between two crashes
-		return beforeRetry(rollout.UpdatedAt(obj))
+	switch {
+	case !beforeRetry(rollout.UpdatedAt(obj)): // this is the replacement, whatever the clock of its node says
+		return false
+	case slices.Contains(r.UndoneOn, obj.Spec.NodeName): // the pod can be ready between two crashes
+		return true
 	}
 	return !isReady(obj) && beforeRetry(rollout.ReadyChanged(obj)) // the record names only the first failed nodes
 }

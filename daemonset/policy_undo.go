@@ -79,9 +79,13 @@ func (a *attempt) findSuspects() []rollout.Digest {
 // bad release breaks a second node, but no third one.
 func (a *attempt) blamesOnlySuspect() bool {
 	switch last := &a.records.newest; {
-	case last.ReturnFrom == "", len(last.Sick) > 0: // a sick node can be the first suspect
+	case last.ReturnFrom == "": // the user has made the undo, and has seen it fail
 		return false
-	case a.sameRelease(last.ReturnFrom, last.Stable), a.hasTrustedRelease(last): // only the stable release has failed, or it would go to the next node
+	case len(last.Sick) > 0: // that can be an earlier suspect, and the exception must not repeat
+		return false
+	case a.sameRelease(last.ReturnFrom, last.Stable): // a restart has failed, so no second release points at the node
+		return false
+	case a.hasTrustedRelease(last): // a restart or an undo would try the doubtful template on the next node
 		return false
 	}
 	budget := a.ds.budget(a.rollout.Desired)

@@ -52,33 +52,43 @@ func (a *attempt) finishedUnwatched() bool {
 }
 
 // stableWithoutPolicy returns the last revision that has reached all nodes. A later update has begun with its pods, so it is that of
-// the oldest pod. Nodes that are down do not count, as with a policy. The result is empty if the pods prove nothing.
+// the oldest pod. The result is empty if the pods prove nothing.
 func (a *attempt) stableWithoutPolicy() string {
-	var pods []*pod
-	for _, n := range a.nodes {
-		for i := range n.pods {
-			if n.obj != nil && rollout.Outage(n.obj) == nil {
-				pods = append(pods, &n.pods[i])
-			}
-		}
-	}
-	oldest := a.oldestOf(slices.Values(pods))
+	oldest := a.oldestOf(a.podsOfWorkingNodes)
 	if oldest == nil {
 		return ""
 	}
-	hash := hashOf(oldest.obj.Labels)
-	pods = slices.DeleteFunc(pods, func(p *pod) bool { return hashOf(p.obj.Labels) != hash })
-	all := len(pods)
-	ready := len(slices.DeleteFunc(pods, func(p *pod) bool { return !isReady(p.obj) }))
+	ready, unready := 0, 0
+	for p := range a.podsOfWorkingNodes {
+		switch {
+		case !p.updated && !a.wasCurrentSinceRecord(hashOf(p.obj.Labels)): // no update since then has reached this node
+			return ""
+		case hashOf(p.obj.Labels) != hashOf(oldest.obj.Labels):
+			continue
+		case isReady(p.obj):
+			ready++
+		default:
+			unready++
+		}
+	}
 	switch {
-	case ready < all-ready: // a release that crashes late reaches all nodes too
+	case unready > ready: // a release that crashes late reaches all nodes too; one broken pod of two must not undo a fix
 		return ""
 	case oldest.updated:
 		return a.revision.Hash
-	case !a.wasCurrentSinceRecord(hash): // a node has missed earlier updates
-		return ""
 	}
-	return hash
+	return hashOf(oldest.obj.Labels)
+}
+
+// podsOfWorkingNodes leaves out the nodes that are down, because a revision can become stable without them.
+func (a *attempt) podsOfWorkingNodes(yield func(*pod) bool) {
+	for _, n := range a.nodes {
+		for i := range n.pods {
+			if n.obj != nil && rollout.Outage(n.obj) == nil && !yield(&n.pods[i]) {
+				return
+			}
+		}
+	}
 }
 
 // wasCurrentSinceRecord reports whether an old revision has the last record, or came after it.

@@ -11,6 +11,7 @@ type Attempt struct {
 	// StableHashes contains Record.Stable, and the hashes of other revisions with an equal template.
 	StableHashes []string
 	// UndoneHashes contains the revisions that an undo takes back. With Record.ReturnFrom, these are only the rejected ones.
+	// Package daemonset sets it, and your own policies need not read it.
 	UndoneHashes []string
 	Rules        Rules
 	Record       Record

@@ -50,7 +50,7 @@ type Record struct {
 	Orders   int64    `json:"orders,omitempty"`   // the number of the last order; see OrderAnnotation
 	Retried  bool     `json:"retried,omitempty"`  // an older program has kept the failed pods in a retry, so the attempt is not rolled back again
 	Undone   string   `json:"undone,omitempty"`   // the release that failed or was rejected, until the next release begins
-	UndoneOn []string `json:"undoneOn,omitempty"` // the names of the first nodes on which it failed, also during the next release
+	UndoneOn []string `json:"undoneOn,omitempty"` // the names of the first nodes on which it failed, also during a retry and the next release
 	Cause    string   `json:"cause,omitempty"`    // why Undone was given up, or else why the first node failed, such as CrashLoopBackOff
 
 	RetriedAt time.Time `json:"retriedAt,omitzero"` // when a retry continued the attempt; the pods that had failed by then count as outdated

@@ -1,6 +1,10 @@
 package rollout
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/daemonplan/daemonplan/internal/kube"
+)
 
 // An undo needs no stages, because its template has worked. But its image or a Secret can be gone by now. This file limits the damage.
 
@@ -77,8 +81,8 @@ func (s *observed) isSuspect() bool { return inSet(s.attempt.Record.Suspects, s.
 
 // hasWorkingPod reports whether the daemon works on a suspect.
 func (s *weighed) hasWorkingPod() bool {
-	if s.isUntouched() {
-		return s.outdated.available() && !s.isWithinDeadline(ReadyChanged(s.outdated.Object))
+	if s.isUntouched() { // the young pods of an overtaken undo leave the record together, which saves writes
+		return s.outdated.available() && !s.isWithinDeadline(kube.Later(ReadyChanged(s.outdated.Object), s.attempt.Record.Started))
 	}
 	return s.evidence.isFor()
 }

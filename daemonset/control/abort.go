@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"regexp"
+	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -22,7 +23,7 @@ import (
 
 // Abort rejects the current revision, so that it updates no further node until a [Retry]. It also ends a pause, and returns to the
 // template of the stable revision unless the policy has keepSpec or is unknown. It returns an error if the stable revision is unknown, deleted
-// or current.
+// or current, and during an undo.
 //
 // Kubernetes cannot remove podNetwork from a template. If the rejected revision has added that field, a controller returns the pods
 // as with keepSpec. With steering, the template gets the value Default.
@@ -134,10 +135,12 @@ func stableRevision(o *daemonset.Objects, plan *daemonset.Plan) (*appsv1.Control
 	case r.Stable == "", r.Phase == rollout.Phase(daemonset.UnreadableRecord):
 		return nil, refusal.New("the stable revision is unknown, because no readable record names one; " + undo)
 	case r.IsRejected(): // the plan can be for the stable revision, but the template is not
+	case r.WayBack && r.Stable != plan.Revision.Hash && !slices.Contains(plan.EqualHashes, r.Stable):
+		return nil, refusal.Errorf("an undo cannot be aborted; to return to the stable revision %s, deploy its template", r.Stable)
 	case r.WayBack && r.Phase == rollout.Phase(rollout.Paused):
-		return nil, refusal.Errorf("the stable revision %s is already current; to let its pods return, resume the update", plan.Revision.Hash)
+		return nil, refusal.Errorf("the stable revision %s is already current; to let its pods return, resume the update", r.Stable)
 	case r.WayBack:
-		return nil, refusal.Errorf("the stable revision %s is already current, and the phase is %s; to go back further, %s", plan.Revision.Hash, r.Phase, undo)
+		return nil, refusal.Errorf("the stable revision %s is already current, and the phase is %s; to go back further, %s", r.Stable, r.Phase, undo)
 	}
 	if revision := revisionWith(o, r.Stable); revision != nil {
 		return revision, nil

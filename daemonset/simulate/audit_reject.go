@@ -65,10 +65,8 @@ func (a *attempt) canRestart(hash string, revisions []*appsv1.ControllerRevision
 
 // failedBeforeRetry reports whether a retry replaces the pod, so that it no longer counts against the revision. The attempt can be nil.
 func (a *attempt) failedBeforeRetry(pod *corev1.Pod, health rollout.Health) bool {
-	if a == nil || a.Record.RetriedAt.IsZero() {
+	if a == nil || a.Record.RetriedAt.IsZero() || !rollout.UpdatedAt(pod).Before(a.Record.RetriedAt) {
 		return false
 	}
-	retried := a.Record.RetriedAt
-	return slices.Contains(a.Record.UndoneOn, pod.Spec.NodeName) && rollout.UpdatedAt(pod).Before(retried) ||
-		health == rollout.NotReady && rollout.ReadyChanged(pod).Before(retried)
+	return slices.Contains(a.Record.UndoneOn, pod.Spec.NodeName) || health == rollout.NotReady && rollout.ReadyChanged(pod).Before(a.Record.RetriedAt)
 }

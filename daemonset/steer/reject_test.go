@@ -51,7 +51,9 @@ func TestRetryWithoutFailuresKeepsTheRollback(t *testing.T) {
 		s.Objects.DaemonSet.Annotations[rollout.OrderAnnotation] = order + hash
 		nextWithRecord(t, s)
 	}
-	s.Objects.Pods, s.Now = snapshot("Nooo", "1").Objects.Pods, s.Now.Add(time.Hour)
+	s.Objects.Pods = snapshot("Nooo", "1").Objects.Pods
+	s.Objects.Pods[0].CreationTimestamp.Time = s.Now // the retry has led to this pod
+	s.Now = s.Now.Add(time.Hour)
 	require.Equal(t, steer.TooManyFailed, nextWithRecord(t, s).Phase)
 	require.Equal(t, steer.Rejected, nextWithRecord(t, s).Phase)
 }

@@ -19,7 +19,8 @@
 //   - A reached node fails if its updated pod is broken, or if it has such a pod and has been down for a deadline. A failed verdict
 //     also makes a node fail. So does a lasting error about the image in a pull pod, until a stage has passed. With maxFailed, a pod
 //     with n restarts, at least two, fails until it has been ready for a deadline, and twice as long as it ran before its last crash,
-//     but at most for n deadlines. After a longer run than that, one deadline is enough. No node fails because of an outage that others share.
+//     but at most for n deadlines. One deadline is enough if that run was longer, or over twice its average.
+//     No node fails because of an outage that others share.
 //
 // # Sick nodes
 //

@@ -31,6 +31,8 @@ func TestEndings(t *testing.T) {
 		{steps: "good! policy-off break policy-on", want: "v2 v2 v2 [v2] Complete"},
 		{steps: "good! policy-off bad! policy-on", want: "v2 v2 v2 v2 Rejected", steered: "[v3] v2 v2 v2 Rejected"},
 		{steps: "policy-off good policy-on undo-v1!", want: "v1 v2 v2 v2 Updating"},
+		{steps: "good policy-off undo-v1 policy-on undo-v2!", want: "v2 v1 v1 v1 CanaryIncomplete"},
+		{steps: "good undo-v1! restart undo-v2!", want: "v2 v1+3 v1+3 v1+3 CanaryIncomplete"},
 		{steps: "good good undo-v1!", want: "v1 v3 v3 v3 CanaryIncomplete"},
 		{steps: "good undo-v1! bad", want: "v1 v2 v2 v2 Rejected", steered: "v1 [v3] v2 v2 Rejected"},
 

@@ -64,16 +64,21 @@ func TestReleasesOutliveTheirRevisions(t *testing.T) {
 	l.requirePhase(rollout.Complete)
 }
 
+// useOlderRecord removes the digests that 13fe684e does not store.
+func (l *timeline) useOlderRecord() {
+	newFields := regexp.MustCompile(`"(stable|previous)Release":"[^"]*",|"rejectedReleases":\{[^}]*\},`)
+	l.editRevision(l.plan.Revision.Hash, func(r *appsv1.ControllerRevision) {
+		require.Len(l.t, newFields.FindAllString(r.Annotations[daemonset.RecordAnnotation], -1), 2)
+		r.Annotations[daemonset.RecordAnnotation] = newFields.ReplaceAllString(r.Annotations[daemonset.RecordAnnotation], "")
+	})
+}
+
 // The digest that 13fe684e stores includes the restart annotations of other programs than kubectl.
 func TestRejectionByAnOlderProgramHolds(t *testing.T) {
-	newFields := regexp.MustCompile(`"(stable|previous)Release":"[^"]*",|"rejectedReleases":\{[^}]*\},`)
 	l := newTimeline(t, 3, 1, production)
 	l.stamp(vaultRestart)
 	hash := l.abortCanaryOf("v2")
-	l.editRevision(l.plan.Revision.Hash, func(r *appsv1.ControllerRevision) {
-		require.Len(t, newFields.FindAllString(r.Annotations[daemonset.RecordAnnotation], -1), 2)
-		r.Annotations[daemonset.RecordAnnotation] = newFields.ReplaceAllString(r.Annotations[daemonset.RecordAnnotation], "")
-	})
+	l.useOlderRecord()
 	l.removeRevision("agent-" + hash)
 	for _, key := range []string{restartedAt, vaultRestart} {
 		l.stamp(key)
@@ -103,4 +108,34 @@ func TestReleaseWithoutAPolicyIsStableIfItWorks(t *testing.T) {
 		l.run(10 * time.Minute)
 		require.Len(t, l.nodesWith(c.want), c.nodes, "%+v: %s", c, l.plan.Rollout)
 	}
+}
+
+func TestOldCanaryDoesNotBecomeStableWithoutAPolicy(t *testing.T) {
+	const fields = "canary: {nodes: 1}, approval: manual, keepStable: true"
+	l := newTimeline(t, 4, 1, fields)
+	l.release("v2")
+	l.run(2 * time.Minute)
+	for _, node := range l.nodesWith("v1") { // the canary then has the oldest pod
+		l.deletePod(l.podsOn(node)[0])
+	}
+	l.run(2 * time.Minute)
+	l.annotate(policy.Annotation, "")
+	l.run(30 * time.Second)
+	l.setPolicy(fields)
+	l.run(5 * time.Minute)
+	l.requirePhase(rollout.AwaitingApproval)
+}
+
+func TestRejectionWithoutADigestCoversRestartsAgain(t *testing.T) {
+	l := newTimeline(t, 3, 1, production)
+	hash := l.abortCanaryOf("v2")
+	l.abortCanaryOf("v3")
+	l.useOlderRecord()
+	l.removeRevision("agent-" + hash)
+	l.run(time.Minute)
+	l.release("v2")
+	l.run(time.Minute)
+	l.stamp(restartedAt)
+	l.run(time.Minute)
+	require.Equal(t, hash, l.plan.Rollout.Rejected)
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/daemonplan/daemonplan/daemonset/control"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -41,6 +42,12 @@ func TestFailedUndoAndBadFixesShareOneBudget(t *testing.T) {
 			require.Equal(t, c.nodes, l.available())
 		})
 	}
+}
+
+func TestUndoCannotBeAborted(t *testing.T) {
+	l, v2 := duringUndo(t, production)
+	_, err := control.Abort(l.snapshotNow())
+	require.ErrorContains(t, err, "an undo cannot be aborted; to return to the stable revision "+v2)
 }
 
 func TestUndoReplacesAllCrashingPodsAtOnce(t *testing.T) {
