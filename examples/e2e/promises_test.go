@@ -18,6 +18,7 @@ func TestPromises(t *testing.T) {
 	plane := sharedPlane(t)
 	both := slices.Concat(
 		blameScenarios(), progressScenarios(), damageScenarios(), stageScenarios(), recordScenarios(), accountScenarios(), abortScenarios(),
+		sequenceScenarios(),
 		badNodeScenarios(), outageScenarios(), // these wait for a minute, and the last parallel tests tend to start first
 	)
 	t.Run("controller", func(t *testing.T) {
