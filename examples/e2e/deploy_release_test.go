@@ -51,15 +51,12 @@ func fluxBadRelease(s policyFixture) {
 	_, retry, _ := strings.Cut(s.waitForPhase(steer.Rejected), "run: ")
 	require.Contains(s.t, retry, "kubectl dsplan retry")
 	s.mustShell(retry)
-	if s.steers() { // the same attempt continues, and its pod still fails
-		s.settlesIn(steer.TooManyFailed)
-	} else {
-		s.eventually("a new attempt begins", func() (bool, string) {
-			_, pods := s.everRan(badImage)
-			return pods == 2, fmt.Sprint(pods, " pods")
-		})
-		s.waitForRejection("", "v1:3")
-	}
+	s.eventually("the retry creates one new pod", func() (bool, string) {
+		_, pods := s.everRan(badImage)
+		return pods == 2, fmt.Sprint(pods, " pods")
+	})
+	s.settlesIn(steer.Rejected)
+	s.waitForRejection("bad:1 v1:2", "v1:3")
 	s.hotfix(f, fluxManager)
 }
 

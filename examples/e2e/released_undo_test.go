@@ -48,9 +48,15 @@ func continueUndo(s policyFixture, record undoRecord, migrate func()) {
 	s.requirePods("v1:4", 2*migrationNodes)
 }
 
+// failDuringUndo overtakes the undo with a bad release. The pods return to the revision that the earlier program has stored as stable.
 func failDuringUndo(s policyFixture, record undoRecord, migrate func()) {
 	proceed := s.migrateUndo("maxFailed: {pods: 1, deadline: 5m, rollback: true}", record, migrate)
-	target := s.get().Spec.Template
+	stable, other, otherPods := "v1", "v2", migrationNodes
+	if record("v1", "v2")[0] == "v2" { // the undo has not finished, so it has not made v1 stable
+		stable, other, otherPods = "v2", "v1", migrationNodes+1
+	}
+	want := s.get()
+	image(stable)(want)
 	s.change(s.crashing())
 	s.waitForSync()
 	proceed()
@@ -60,9 +66,9 @@ func failDuringUndo(s policyFixture, record undoRecord, migrate func()) {
 	} else {
 		s.waitForEvent(daemonset.EventRolledBack)
 	}
-	assert.Equal(s.t, target, s.get().Spec.Template)
+	assert.Equal(s.t, want.Spec.Template, s.get().Spec.Template)
 	s.waitForPhase(steer.Complete)
-	assert.Equal(s.t, fmt.Sprint("v1:", migrationNodes), s.versions())
-	_, pods := s.everRan("v2")
-	assert.Equal(s.t, migrationNodes, pods, "no node got the undone release again")
+	assert.Equal(s.t, fmt.Sprint(stable, ":", migrationNodes), s.versions())
+	_, pods := s.everRan(other)
+	assert.Equal(s.t, otherPods, pods, "no node got %s again", other)
 }
