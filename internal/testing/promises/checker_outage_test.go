@@ -236,6 +236,11 @@ func (k *checker) mustSuspectPod(s *site) bool {
 }
 
 // saysOutage reports whether the status says that the cause of a problem is unclear.
+// neverWorkedInOutage reports whether the new pod can share an outage, and has not been ready in its first two deadlines.
+func (k *checker) neverWorkedInOutage(s *site) bool {
+	return k.canShare(s) && count(s.pods, func(p *pod) bool { return p.template == k.current && !p.ready && k.now-p.since >= 2*k.deadline-2 }) > 0
+}
+
 func (k *checker) saysOutage() bool { return k.account.Reason == "CauseUnclear" }
 
 // checkOutage checks that the update waits only as long as pods give it a cause, and that nothing moves on meanwhile.

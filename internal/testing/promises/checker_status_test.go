@@ -97,7 +97,8 @@ func (k *checker) areMany(nodes int) bool {
 func (k *checker) checkDeadEnds() {
 	switch excused := count(k.sites, k.excused); {
 	case k.says("ProgressDeadlineExceeded"):
-		k.check(count(k.sites, k.canBeOverdue) > 0 && len(k.account.NeedHelp) > 0, "ProgressDeadlineExceeded without an overdue node")
+		overdue := count(k.sites, k.canBeOverdue) + count(k.sites, k.neverWorkedInOutage)
+		k.check(overdue > 0 && len(k.account.NeedHelp) > 0, "ProgressDeadlineExceeded without an overdue node")
 	case k.says("StillBroken"):
 		many := k.saw("the daemon is broken on many nodes", excused > min(2, count(k.sites, k.proves)))
 		inBudget := count(k.sites, func(s *site) bool { return k.excused(s) && (k.tolerate == "" || k.canBeSuspect(s)) })
