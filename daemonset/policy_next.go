@@ -56,6 +56,9 @@ func (a *attempt) evaluateNodes() {
 // firstRecord returns the record with which a plan begins: the stored one, or that of a new attempt.
 func (a *attempt) firstRecord() rollout.Record {
 	r := a.records.newest
+	if a.wasUnwatched() && a.mostNodesAreSick(&r) { // that was probably an outage, which must not excuse the releases since then
+		r.Sick = nil
+	}
 	if !a.records.running || a.finishedUnwatched() {
 		r = a.newRecord(&r)
 	}

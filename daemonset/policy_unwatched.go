@@ -2,6 +2,9 @@ package daemonset
 
 import (
 	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset/internal/condition"
 	"github.com/daemonplan/daemonplan/rollout"
@@ -65,19 +68,26 @@ func (a *attempt) stableWithoutPolicy() string {
 			return ""
 		case hashOf(p.obj.Labels) != hashOf(oldest.obj.Labels):
 			continue
-		case isReady(p.obj):
-			ready++
-		default:
+		case !isReady(p.obj):
 			unready++
+		case a.hasStarted(p.obj):
+			ready++
 		}
 	}
 	switch {
-	case unready > ready: // a release that crashes late reaches all nodes too; one broken pod of two must not undo a fix
+	case ready == 0, unready > ready: // a release that crashes late reaches all nodes too; one broken pod of two must not undo a fix
 		return ""
 	case oldest.updated:
 		return a.revision.Hash
 	}
 	return hashOf(oldest.obj.Labels)
+}
+
+// hasStarted reports whether a ready pod is available, or so old that it only waits for minReadySeconds after a restart.
+func (a *attempt) hasStarted(obj *corev1.Pod) bool {
+	health, _ := rollout.HealthOf(obj, a.ds.obj.Spec.MinReadySeconds, a.now)
+	minReady := time.Duration(a.ds.obj.Spec.MinReadySeconds) * time.Second
+	return health == rollout.Available || a.now.Sub(rollout.UpdatedAt(obj))-minReady > a.deadline()
 }
 
 // podsOfWorkingNodes leaves out the nodes that are down, because a revision can become stable without them.

@@ -13,15 +13,17 @@ import (
 
 // Back describes the releases that were given up.
 type Back struct {
-	Rejected   string   // see daemonset.Rollout.Rejected
-	Restarted  bool     // whether the template differs from that revision by a restart
-	HasPods    bool     // whether pods of the rejected or the current revision exist
-	Undone     string   // the hash of the release that the attempt undoes
-	UndoneOn   []string // the nodes on which that release failed
-	Cause      string   // see rollout.Record.Cause
-	NeedsRetry bool     // whether that release is rejected
-	NextOrder  int64    // the number for rollout.OrderAnnotation
-	RollsBack  bool     // whether this plan gives up the current revision
+	Rejected    string   // see daemonset.Rollout.Rejected
+	Restarted   bool     // whether the template differs from that revision by a restart
+	HasPods     bool     // whether pods of the rejected or the current revision exist
+	Undone      string   // the hash of the release that the attempt undoes
+	UndoneOn    []string // the nodes on which that release failed
+	Cause       string   // see rollout.Record.Cause
+	NeedsRetry  bool     // whether that release is rejected
+	OnlyRestart bool     // whether only a failed restart of a stable release is rejected
+	ToRevision  int64    // the number of the stable revision, if a plain kubectl rollout undo would choose another one
+	NextOrder   int64    // the number for rollout.OrderAnnotation
+	RollsBack   bool     // whether this plan gives up the current revision
 }
 
 // TemplateTaken warns that a write of the template has taken its fields from a deploy tool.
@@ -94,19 +96,19 @@ func (s *Situation) returnMessage(text string, next Step) (string, Step) {
 	case s.Phase == rollout.Complete:
 		return pods + " have the stable revision " + s.Hash + ". " + remedy, s.retry()
 	case s.stableFails():
-		return "Pods of the stable revision " + s.Hash + " fail too, so the return can stop. " + checkReferences + " " + s.remedy(), s.retry()
+		return "Pods of the stable revision " + s.Hash + " fail too, so the return can stop. " + checkReferences + " " + remedy, s.retry()
 	case s.Phase == rollout.Updating:
 		return pods + " return to the stable revision " + s.Hash + ". " + remedy, s.retry()
 	}
 	return remedy + " The return to the stable revision " + s.Hash + " waits. " + text, next
 }
 
-// undoHint names the stable revision. The return has made it the newest one, so kubectl would choose the rejected one, and do nothing.
+// undoHint says how kubectl finds the stable revision; empty if it needs no help.
 func (s *Situation) undoHint() string {
-	if s.CustomResource {
+	if s.CustomResource || s.ToRevision == 0 {
 		return ""
 	}
-	return fmt.Sprintf("A rollout undo needs --to-revision=%d.", s.Number)
+	return fmt.Sprintf("A rollout undo needs --to-revision=%d.", s.ToRevision)
 }
 
 func (s *Situation) retry() Step {
@@ -124,6 +126,9 @@ const checkReferences = "Check that the ConfigMaps, Secrets and images of its te
 
 func (s *Situation) stableFails() bool {
 	isBroken := func(g rollout.NodeGroup) bool { return g.Reason == rollout.PodBroken }
+	if s.Phase == rollout.Phase(rollout.StillBroken) {
+		return s.HasSuspects
+	}
 	return s.Phase == rollout.Phase(rollout.TooManyFailed) || s.Phase == rollout.Updating && slices.ContainsFunc(s.NeedHelpBy, isBroken)
 }
 

@@ -38,5 +38,8 @@ func (s *Situation) remedy() string {
 	if kube.IsNodeProblem(s.Cause) && s.hasFailed() {
 		return "Free disk space or other resources on " + someNames(s.UndoneOn, mostNeedHelp) + ", unless the new pod needs too much."
 	}
+	if s.OnlyRestart {
+		return "Only a restart has failed, so repair its cause, such as a ConfigMap, and restart again."
+	}
 	return "Deploy another template."
 }

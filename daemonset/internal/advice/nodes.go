@@ -71,6 +71,9 @@ func (s *Situation) helpFormat(reason rollout.Reason) string {
 	switch reason {
 	case rollout.Sick:
 		const text = "The daemon was broken on these nodes before the update, and still is: %s. "
+		if s.HasSuspects && s.Rules.Tolerate != nil { // the templates can be the cause
+			return text
+		}
 		if s.Rules.Tolerate == nil {
 			return text + "Repair them, or set tolerateFailed to leave them out. "
 		}

@@ -33,6 +33,7 @@ func TestEndings(t *testing.T) {
 		{steps: "policy-off good policy-on undo-v1!", want: "v1 v2 v2 v2 Updating"},
 		{steps: "good policy-off undo-v1 policy-on undo-v2!", want: "v2 v1 v1 v1 CanaryIncomplete"},
 		{steps: "good undo-v1! restart undo-v2!", want: "v2 v1+3 v1+3 v1+3 CanaryIncomplete"},
+		{steps: "outage! bad! policy-off policy-on", want: "v1 v1 v1 v1 Rejected", steered: "[v2] v1 v1 v1 Rejected"},
 		{steps: "good good undo-v1!", want: "v1 v3 v3 v3 CanaryIncomplete"},
 		{steps: "good undo-v1! bad", want: "v1 v2 v2 v2 Rejected", steered: "v1 [v3] v2 v2 Rejected"},
 
@@ -55,11 +56,7 @@ func TestEndings(t *testing.T) {
 	} {
 		for _, v := range []variant{{keepSpec: true, budget: 1}, {keepSpec: true, budget: 1, steers: true}} {
 			t.Run(tt.steps+"/"+v.String(), func(t *testing.T) {
-				h := newHistory(t, v)
-				for step := range strings.FieldsSeq(tt.steps) {
-					h = h.thenStep(step)
-					require.NotNil(t, h, step)
-				}
+				h := playSteps(t, v, tt.steps)
 				want := tt.want
 				if v.steers && tt.steered != "" {
 					want = tt.steered
@@ -70,6 +67,33 @@ func TestEndings(t *testing.T) {
 			})
 		}
 	}
+}
+
+func TestAdviceAfterAHistory(t *testing.T) {
+	for _, tt := range []struct {
+		steers      bool
+		steps, want string
+	}{
+		{false, "bad", "--to-revision=3."},
+		{true, "bad bad", "--to-revision=1."},
+		{true, "good undo-broken-v1", "The undo fails"},
+		{true, "good undo-broken-v1 bad", "--to-revision=2."},
+		{true, "restart! break", "and restart again."},
+		{false, "bad! undo-broken-v1 restart abort", "kubectl dsplan retry"},
+		{false, "bad! pause", "Too many pods have failed."},
+	} {
+		require.Contains(t, playSteps(t, variant{keepSpec: true, budget: 1, steers: tt.steers}, tt.steps).message(), tt.want, tt.steps)
+	}
+}
+
+func playSteps(t *testing.T, v variant, steps string) *history {
+	t.Helper()
+	h := newHistory(t, v)
+	for step := range strings.FieldsSeq(steps) {
+		h = h.thenStep(step)
+		require.NotNil(t, h, step)
+	}
+	return h
 }
 
 func (h *history) ending() string {
