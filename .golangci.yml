@@ -207,7 +207,7 @@ linters:
         linters: [revive]
         text: ^flag-parameter
       # Users should not call these methods of package rollout, but they exist for package daemonset.
-      - path: ^(daemonset/policy_(next|method)|rollout/(record|released)_test)\.go$
+      - path: ^(daemonset/policy_(next|method|account)|rollout/(record|released)_test)\.go$
         linters: [staticcheck]
         text: Only package daemonset needs it
       # dump.ForHash is deprecated in v0.37. The libraries also support v0.35, which has no replacement for it.

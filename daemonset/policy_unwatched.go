@@ -90,11 +90,16 @@ func (a *attempt) hasStarted(obj *corev1.Pod) bool {
 	return health == rollout.Available || a.now.Sub(rollout.UpdatedAt(obj))-minReady > a.deadline()
 }
 
-// podsOfWorkingNodes leaves out the nodes that are down, because a revision can become stable without them.
+// podsOfWorkingNodes leaves out the nodes that are down, because a revision can become stable without them. It also leaves out
+// the last pods that an update has deleted, because it has then reached all nodes.
 func (a *attempt) podsOfWorkingNodes(yield func(*pod) bool) {
+	reachedAll := a.hasOnlyUpdatedPods()
 	for _, n := range a.nodes {
+		if n.obj == nil || rollout.Outage(n.obj) != nil {
+			continue
+		}
 		for i := range n.pods {
-			if n.obj != nil && rollout.Outage(n.obj) == nil && !yield(&n.pods[i]) {
+			if p := &n.pods[i]; (p.updated || !reachedAll) && !yield(p) {
 				return
 			}
 		}

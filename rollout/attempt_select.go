@@ -36,7 +36,7 @@ func (t *Totals) allowFirst(in *Input, q *quotas) {
 	}
 	t.gates = stricter(max(in.budget(), 1), t.pace.Budget) - t.nodes.count(heldNodes)
 	// A broken pod can need a request, unless its node is left out.
-	t.yields = t.nodes.count(brokenOldPods) > 0 && t.needStep(LimitPolicy, limitHeld, LimitRepair, limitRiskyRepair, LimitEarly)
+	t.yields = t.nodes.count(brokenOldPods) > 0 && t.needStep(LimitPolicy, limitHeld, LimitRepair, limitRiskyRepair, LimitEarly, limitDamaged)
 	for _, b := range t.buckets {
 		t.allow(b, LimitMissing, t.rankQuota(q, b))
 		if t.allow(b, LimitRequested, q.forReserved.group(b.group), &q.forReserved.all) > 0 {
@@ -79,7 +79,12 @@ func (t *Totals) allowOutOfTurn(a *Attempt, q *quotas) {
 	if stageWaits && t.isIdle() { // broken pods of later stages can fill the budget for ever
 		early.nodes = 1
 	}
+	damaged := &early
+	if t.needStep(limitDamaged) && t.isIdle() && t.stagePhase(a) == AwaitingApproval { // that can take days, in which nothing reports these pods
+		damaged = &quota{1, closed.reason}
+	}
 	for _, b := range t.buckets {
+		t.allow(b, limitDamaged, damaged, t.rankQuota(q, b))
 		t.allow(b, LimitEarly, &early, t.rankQuota(q, b))
 		t.allow(b, LimitTurn, &closed)
 		t.allow(b, limitLast, t.rankQuota(q, b), &q.ordinary, &last, q.afterReached.group(b.group), &q.afterReached.all)
@@ -128,4 +133,5 @@ func (t *Totals) needStep(limits ...Limit) bool {
 	})
 }
 
-func (l Limit) isBeforeTurn() bool { return l == LimitTurn || l == LimitEarly }
+func (l Limit) isBeforeTurn() bool { return l == LimitTurn || l.isEarly() }
+func (l Limit) isEarly() bool      { return l == LimitEarly || l == limitDamaged }

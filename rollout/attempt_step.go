@@ -64,6 +64,8 @@ func (s *weighed) limitBeforeTurn() Limit {
 		return LimitTurn
 	case s.held: // its gate waits for a working pod, and no other node may get a request
 		return LimitPolicy
+	case s.attempt.Rules.Approval != nil && s.attempt.Rules.MaxFailed != nil && s.isDamaged():
+		return limitDamaged
 	}
 	return LimitEarly
 }

@@ -94,8 +94,7 @@ func (s *simulation) readPods(v *view) {
 	pods := make([]rollout.Pod, len(v.pods))
 	for i, p := range v.pods {
 		health, _ := s.health(p)
-		updated := s.isUpdated(p) && !a.failedBeforeRetry(p.obj, health)
-		pods[i] = rollout.Pod{Name: p.obj.Name, UID: p.obj.UID, Updated: updated, Health: health, Terminating: p.terminating(), Object: p.obj, Attempt: &a.Attempt}
+		pods[i] = rollout.Pod{Name: p.obj.Name, UID: p.obj.UID, Updated: s.countsAsUpdated(p, health), Health: health, Terminating: p.terminating(), Object: p.obj, Attempt: &a.Attempt}
 	}
 	if s.policy.Node != nil && !v.removed() {
 		v.terms = s.policy.Node(v.obj, pods, s.clock())

@@ -63,6 +63,10 @@ func (a *attempt) canRestart(hash string, revisions []*appsv1.ControllerRevision
 	return specs[hash] != nil && reflect.DeepEqual(specs[hash], specs[a.Hashes[0]])
 }
 
+func (s *simulation) countsAsUpdated(p *pod, health rollout.Health) bool {
+	return s.isUpdated(p) && !s.attempt.failedBeforeRetry(p.obj, health)
+}
+
 // failedBeforeRetry reports whether a retry replaces the pod, so that it no longer counts against the revision. The attempt can be nil.
 func (a *attempt) failedBeforeRetry(pod *corev1.Pod, health rollout.Health) bool {
 	if a == nil || a.Record.RetriedAt.IsZero() || !rollout.UpdatedAt(pod).Before(a.Record.RetriedAt) {

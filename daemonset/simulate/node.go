@@ -129,7 +129,7 @@ func (s *simulation) countPods(n *node, deleted []*pod) podCount {
 			continue
 		}
 		health, _ := s.health(p)
-		updated, available := s.isUpdated(p) && !s.attempt.failedBeforeRetry(p.obj, health), health == rollout.Available
+		updated, available := s.countsAsUpdated(p, health), health == rollout.Available
 		c.ready = c.ready || available
 		switch {
 		case p.finished():

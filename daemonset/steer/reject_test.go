@@ -1,10 +1,13 @@
 package steer_test
 
 import (
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/plantest"
@@ -64,4 +67,16 @@ func TestRetryForgivesARemovedNode(t *testing.T) {
 	d := nextWithRecord(t, s)
 	require.Equal(t, steer.Updating, d.Phase)
 	require.Len(t, d.Plan.Deletes, 1)
+}
+
+// Only the condition Recorded shows that the record has missed updates, so it must wait for the next record.
+func TestRecordedStaysFalseUntilTheRecordIsStored(t *testing.T) {
+	s := withAnnotations(snapshot("oooo", "1"), policy.Annotation, "canary: {nodes: 1}")
+	isRecorded := func(c appsv1.DaemonSetCondition) bool {
+		return c.Type == steer.Recorded && c.Status == corev1.ConditionTrue
+	}
+	for _, want := range []bool{false, true} {
+		s.Objects.DaemonSet.Status.Conditions = steer.HandBack(s.Objects.DaemonSet, s.Now).Conditions
+		require.Equal(t, want, slices.ContainsFunc(nextWithRecord(t, s).Conditions, isRecorded))
+	}
 }

@@ -244,6 +244,16 @@ func (j *judge) givenUp(v version) {
 
 // The following methods report an act, before the judge sees its result.
 
+// actionEnds gives the program a new while for rule 5. A fix, or a crash of its canary, begins a bake that must not be Stalled.
+func (j *judge) actionEnds(now time.Time) {
+	j.checkStatus(now)
+	for i := range j.nodes {
+		if n := &j.nodes[i]; !n.silentSince.IsZero() {
+			n.silentSince = now
+		}
+	}
+}
+
 func (j *judge) userAborts() {
 	j.proven = slices.DeleteFunc(slices.Clone(j.proven), func(v version) bool { return v == j.spec })
 	j.refusals = append(slices.Clip(j.refusals), refusal{version: j.spec, aborted: true, onlyRestart: j.hasWorked(j.spec)})

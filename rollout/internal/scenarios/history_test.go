@@ -32,7 +32,12 @@ type variant struct {
 
 func variants() (all []variant) {
 	for _, v := range []variant{
-		{keepSpec: true, budget: 1}, {keepSpec: true, budget: 2}, {budget: 1}, {budget: 2}, {keepSpec: true, approval: true, budget: 1},
+		{keepSpec: true, budget: 1},
+		{keepSpec: true, budget: 2},
+		{budget: 1},
+		{budget: 2},
+		{keepSpec: true, approval: true, budget: 1},
+		{keepSpec: true, approval: true, budget: 2},
 	} {
 		all = append(all, v)
 		v.steers = true
@@ -135,6 +140,7 @@ func (h *history) then(a action, hurries bool) *history {
 	if !a.do(next) {
 		return nil
 	}
+	next.judge.actionEnds(next.now)
 	if next.pass(wait); step == "good" {
 		next.judge.goodHadTime()
 	}
@@ -156,6 +162,7 @@ func (h *history) thenStep(step string) *history {
 func (h *history) finish() {
 	defer h.namePanic()
 	h.ship(version{"final", h.judge.spec.restart})
+	h.judge.actionEnds(h.now)
 	h.passUntil(3*time.Hour, func() bool {
 		for h.judge.phase == "Paused" && h.command(control.Resume) || h.judge.phase == "AwaitingApproval" && h.command(approveCurrent) {
 			h.runPrograms()

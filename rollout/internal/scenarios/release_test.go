@@ -47,7 +47,7 @@ func TestAbortSurvivesRestartsButNoNewChecksum(t *testing.T) {
 }
 
 func TestReleasesOutliveTheirRevisions(t *testing.T) {
-	l := withStableV2(t, 3, 1, production)
+	l := withStableV2(t, 3, 1)
 	l.edit(func(ds *appsv1.DaemonSet) { ds.Spec.RevisionHistoryLimit = ptr.To[int32](1) })
 	first := l.abortCanaryOf("v3")
 	l.abortCanaryOf("v4")

@@ -2,6 +2,7 @@ package scenarios_test
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -13,9 +14,9 @@ import (
 )
 
 // withStableV2 returns a cluster in which v2 has followed v1 on all nodes.
-func withStableV2(t *testing.T, nodes, budget int, fields string) *timeline {
+func withStableV2(t *testing.T, nodes, budget int) *timeline {
 	t.Helper()
-	l := newTimeline(t, nodes, budget, fields)
+	l := newTimeline(t, nodes, budget, production)
 	l.keepsRejected = true
 	l.release("v2")
 	l.run(20 * time.Minute)
@@ -26,7 +27,7 @@ func withStableV2(t *testing.T, nodes, budget int, fields string) *timeline {
 func TestFailedUndoAndBadFixesShareOneBudget(t *testing.T) {
 	for _, c := range []struct{ nodes, budget int }{{1, 1}, {2, 1}, {3, 1}, {3, 2}, {10, 3}} {
 		t.Run(fmt.Sprint(c), func(t *testing.T) {
-			l := withStableV2(t, c.nodes, c.budget, production)
+			l := withStableV2(t, c.nodes, c.budget)
 			v2 := l.plan.Revision.Hash
 			l.crashImages("v1", "v3", "v4")
 			for _, image := range []string{"v1", "v3", "v4"} {
@@ -51,7 +52,7 @@ func TestUndoCannotBeAborted(t *testing.T) {
 }
 
 func TestUndoReplacesAllCrashingPodsAtOnce(t *testing.T) {
-	l := withStableV2(t, 6, 1, production)
+	l := withStableV2(t, 6, 1)
 	l.crashImages("v2")
 	l.run(time.Minute)
 	l.release("v1")
@@ -61,7 +62,7 @@ func TestUndoReplacesAllCrashingPodsAtOnce(t *testing.T) {
 
 func TestUndoTriesOneOfManyUnreadyPodsFirst(t *testing.T) {
 	for status, want := range map[string]int{"ready": 6, "crash": 1} {
-		l := withStableV2(t, 6, 1, production)
+		l := withStableV2(t, 6, 1)
 		l.status = func(p *corev1.Pod) string {
 			return map[string]string{"v1": status, "v2": "unready"}[p.Spec.Containers[0].Image]
 		}
@@ -95,5 +96,28 @@ func TestUndoKeepsThePodOfANodeThatRejectsPullPods(t *testing.T) {
 			l.run(5 * time.Minute)
 			require.Len(t, l.nodesWith("v2"), 4)
 		})
+	}
+}
+
+func TestOnlyDamageIsRepairedBeforeTheApproval(t *testing.T) {
+	for name, bad := range map[string][]string{"good fix": {"v1"}, "bad fix": {"v1", "v3"}} {
+		l := withStableV2(t, 6, 3)
+		l.setPolicy(production + ", approval: manual")
+		l.crashImages(bad...)
+		l.release("v1")
+		l.run(time.Minute)
+		l.release("v3")
+		l.crashOn(func(node, image string) bool { return node == "n05" || slices.Contains(bad, image) }) // a sick node waits
+		l.run(9 * time.Minute)
+		before := l.nodesWith("v3")
+		l.run(10 * time.Minute)
+		require.Equal(t, []string{"n03", "n04", "n05"}, l.nodesWith("v2"), name)
+		if name == "good fix" {
+			require.Len(t, before, 1)
+			require.Empty(t, l.nodesWith("v1"))
+			l.requirePhase(rollout.AwaitingApproval)
+		} else {
+			require.Equal(t, before, l.nodesWith("v3"))
+		}
 	}
 }
