@@ -34,14 +34,14 @@ func sameForAllNodes(a, b *rollout.Record) bool {
 	type shared struct {
 		attempt                                                int64
 		passed                                                 int
-		started, opened, disturbed, recovered                  time.Time
+		started, opened, disturbed, recovered, retried         time.Time
 		stable, previous                                       string
 		promoted, staleApproval, keepStable, failed, pullsFull bool
 		undoing, returning                                     bool
 	}
 	of := func(r *rollout.Record) shared {
 		return shared{
-			r.Attempt, r.Passed, r.Started.UTC(), r.Opened.UTC(), r.Disturbed.UTC(), r.Recovered.UTC(), r.Stable, r.Previous,
+			r.Attempt, r.Passed, r.Started.UTC(), r.Opened.UTC(), r.Disturbed.UTC(), r.Recovered.UTC(), r.RetriedAt.UTC(), r.Stable, r.Previous,
 			r.Promoted, r.StaleApproval, r.KeepStable, len(r.Failed) > 0, len(r.PullWaits) >= pulls.MaxWaits, r.Undoing, r.ReturnFrom != "",
 		}
 	}

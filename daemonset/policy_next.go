@@ -176,7 +176,7 @@ func (a *attempt) storeRecord(plan *Plan) {
 // giveUp ends the attempt of the record, whose revision has this hash.
 func giveUp(r *rollout.Record, hash string) {
 	r.Undone, r.UndoneOn = hash, failedNodes(r)
-	r.Undoing, r.RetriedAt = false, time.Time{}
+	r.Undoing = false
 }
 
 // reject adds a revision to the rejected ones. If it has just become stable, the revision before it is stable again.

@@ -64,8 +64,8 @@ func (a *attempt) pullName(outdated *corev1.Pod) string {
 	const maxPrefix, hashBytes = 40, 6 // the name then stays within the 63 characters of a host name
 	prefix := strings.TrimRight(fmt.Sprintf("%.*s", maxPrefix, a.ds.ref.Name), ".-")
 	purpose := outdated.Name + " " + string(outdated.UID) + " " + a.revision.Hash
-	if a.isRetry() { // the failed pull pod must not fail the retry
-		purpose += fmt.Sprint(" ", a.records.newest.Orders)
+	if retried := a.state.Record.RetriedAt; !retried.IsZero() { // the failed pull pod must not fail the retry
+		purpose += fmt.Sprint(" ", retried.Unix())
 	}
 	sum := sha256.Sum256([]byte(purpose))
 	return fmt.Sprintf("%s-pull-%x", prefix, sum[:hashBytes])

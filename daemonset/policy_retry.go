@@ -40,7 +40,7 @@ func (a *attempt) replacesUpdated(obj *corev1.Pod) bool {
 	switch {
 	case !beforeRetry(rollout.UpdatedAt(obj)): // this is the replacement, whatever the clock of its node says
 		return false
-	case slices.Contains(r.UndoneOn, obj.Spec.NodeName): // the pod can be ready between two crashes
+	case r.Undone == "" && slices.Contains(r.UndoneOn, obj.Spec.NodeName): // the pod can be ready between two crashes; a later rejection lists other nodes
 		return true
 	}
 	return !isReady(obj) && beforeRetry(rollout.ReadyChanged(obj)) // the record names only the first failed nodes

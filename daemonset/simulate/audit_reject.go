@@ -72,5 +72,6 @@ func (a *attempt) failedBeforeRetry(pod *corev1.Pod, health rollout.Health) bool
 	if a == nil || a.Record.RetriedAt.IsZero() || !rollout.UpdatedAt(pod).Before(a.Record.RetriedAt) {
 		return false
 	}
-	return slices.Contains(a.Record.UndoneOn, pod.Spec.NodeName) || health == rollout.NotReady && rollout.ReadyChanged(pod).Before(a.Record.RetriedAt)
+	wasBlamed := a.Record.Undone == "" && slices.Contains(a.Record.UndoneOn, pod.Spec.NodeName)
+	return wasBlamed || health == rollout.NotReady && rollout.ReadyChanged(pod).Before(a.Record.RetriedAt)
 }

@@ -298,7 +298,7 @@ func (k *checker) tolerance() int {
 // pointsAtNode reports whether the node has a problem for which no container of the template can be to blame.
 func (k *checker) pointsAtNode(s *site) bool {
 	untried := s.updated != nil && !s.updated.running && (s.works() || s.updated.diskFull) && k.hadItsTime(s.updated)
-	canBeCanary := len(k.stages) > 0 && k.stages[0].canary && (k.passed == 0 || k.account.Stage == 1)
+	canBeCanary := len(k.stages) > 0 && k.stages[0].canary && (k.passed == 0 || k.account.Stage == 1 || !k.knowsStages()) // changed stages begin again
 	return k.canLackImage(s) || canBeCanary && k.canBeProven(s) || untried
 }
 
