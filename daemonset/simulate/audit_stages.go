@@ -124,7 +124,7 @@ func (s *simulation) checkStages(a *audit) []Violation {
 	early := toInt(a.count[isDisrupted] == 0) // one broken pod can free the budget
 	for _, v := range a.starting {
 		switch {
-		case a.repairs(v) || a.belongsToAny(v, passed):
+		case a.repairs(v), a.belongsToAny(v, passed), v.blocksGate():
 		case v.broken && early > 0 && !a.isMember(v, stage):
 			early--
 		case a.canJoin(v, stage):
@@ -136,6 +136,9 @@ func (s *simulation) checkStages(a *audit) []Violation {
 	others = append(others, namesOf(a.filled, a.isFilledEarly)...)
 	return append(s.violation(PolicyWait, 0, len(others), others), s.checkPools(a, stage, members)...)
 }
+
+// blocksGate reports whether the gate of an earlier attempt waits for a working pod on the node, which therefore needs no turn.
+func (v *view) blocksGate() bool { return v.held && v.broken }
 
 // checkPools checks that each pool has room for its members that start.
 func (s *simulation) checkPools(a *audit, stage *rollout.Stage, members map[string][]string) (violations []Violation) {

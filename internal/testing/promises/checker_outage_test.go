@@ -250,7 +250,7 @@ func (k *checker) checkOutage() {
 	}
 	k.waitedForPods = k.waitedForPods || k.disturbance.isPossible
 	k.check(k.disturbance.isPossible || k.saw("a wait for witnesses", k.canAwaitWitnesses()) ||
-		k.saw("a pod that can keep its node down", count(k.sites, k.canSuspectPod) > 0), "8: CauseUnclear although the old pods work")
+		k.saw("a pod that can keep its node down", count(k.sites, k.canSuspectPod) > 0), "5: CauseUnclear although the old pods work")
 	k.check(!k.account.WayBack, "3: a revision is stable during a shared outage")
-	k.check(k.account.Undone != k.revision.Hash || k.isRejected, "6: a rollback during a shared outage")
+	k.check(k.account.Undone != k.revision.Hash || k.isRejected, "3: a rollback during a shared outage")
 }

@@ -131,7 +131,7 @@ func (k *checker) followRollback() {
 		return
 	}
 	due := stops && k.rollback && k.mayRollBack()
-	k.check(claimed == due, "6: a rollback with keepSpec is missing, or is not allowed")
+	k.check(claimed == due, "3: a rollback with keepSpec is missing, or is not allowed")
 	if k.saw("a rollback with keepSpec", due) {
 		k.saw("a rollback with keepSpec by steering", k.steers)
 		k.saw("a rollback with keepSpec for a custom owner", !k.owner.Empty())

@@ -51,7 +51,7 @@ func (k *checker) checkStable() {
 		waiting := count(k.sites, func(s *site) bool { return k.current.mayStayOn(s.node) && s.outdated != nil && s.updated == nil })
 		released := k.approved() && k.partition.of(k.desired()) == 0
 		k.check(waiting == 0 || released || k.hasBeenStable(k.current), "3: an outage of the waiting nodes makes a revision stable")
-		k.check(!k.waited || k.approved() || k.hasBeenStable(k.current), "7: a revision becomes stable because the waiting nodes have left")
+		k.check(!k.waited || k.approved() || k.hasBeenStable(k.current), "3: a revision becomes stable because the waiting nodes have left")
 		k.checkLastPods()
 		k.stable = hash
 	}
@@ -61,7 +61,7 @@ func (k *checker) checkStable() {
 	}
 	stopped := k.cache.spec.paused || k.now >= k.closes && k.now < k.opens || k.account.Failed > 0
 	restWaits := count(k.sites, k.proves) < len(k.sites) && (stopped || k.account.Stage > 0 || k.partition.of(len(k.sites)) > 0)
-	k.check(k.stable == hash || !k.says("Complete") || 2*count(k.sites, k.proves) <= len(k.sites) || restWaits, "6: a complete revision is not stable")
+	k.check(k.stable == hash || !k.says("Complete") || 2*count(k.sites, k.proves) <= len(k.sites) || restWaits, "3: a complete revision is not stable")
 }
 
 // checkWayBack accepts a way back to any revision that has been stable. The search of histories checks where the pods go.
@@ -69,9 +69,9 @@ func (k *checker) checkWayBack() {
 	hash := k.revision.Hash
 	k.wayBack, k.onceStable = k.account.WayBack, with(k.onceStable, k.stable)
 	k.saw("a return to the previous revision", k.wayBack && hash != k.stable)
-	k.check(k.wayBack || hash != k.stable, "6: the stable revision is on trial")
+	k.check(k.wayBack || hash != k.stable, "3: the stable revision is on trial")
 	k.check(!k.wayBack || k.hasBeenStable(k.current), "3: a revision that was never stable needs no stages")
-	k.check(!k.wayBack || k.account.Stage == 0 && !k.says("AwaitingApproval", "CanaryIncomplete", "PartitionReached"), "6: the way back waits")
+	k.check(!k.wayBack || k.account.Stage == 0 && !k.says("AwaitingApproval", "CanaryIncomplete", "PartitionReached"), "3: the way back waits")
 }
 
 // hasBeenStable compares templates, because a deleted revision can return with another hash.

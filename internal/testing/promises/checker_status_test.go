@@ -13,7 +13,7 @@ func (k *checker) checkNames() {
 		k.saw("left out: "+string(g.Reason), true)
 		for _, name := range g.Nodes {
 			leftOut = append(leftOut, name)
-			k.check(k.canLeaveOut(k.site(name), g.Reason), "9: a node is left out as "+string(g.Reason)+" without cause")
+			k.check(k.canLeaveOut(k.site(name), g.Reason), "6: a node is left out as "+string(g.Reason)+" without cause")
 		}
 	}
 	for _, g := range k.account.NeedHelpBy {
@@ -25,7 +25,7 @@ func (k *checker) checkNames() {
 	}
 	slices.Sort(leftOut)
 	slices.Sort(needHelp)
-	k.check(slices.Equal(leftOut, k.account.LeftOut) && slices.Equal(needHelp, k.account.NeedHelp), "9: a named node has no reason")
+	k.check(slices.Equal(leftOut, k.account.LeftOut) && slices.Equal(needHelp, k.account.NeedHelp), "6: a named node has no reason")
 	blocks := func(p *pod) bool { // an eviction of a stable pod is no part of an update
 		return k.neverEnds(p) && (p.template != k.current || !k.account.WayBack || p.deleted < k.start)
 	}
@@ -102,14 +102,14 @@ func (k *checker) checkDeadEnds() {
 	case k.says("StillBroken"):
 		many := k.saw("the daemon is broken on many nodes", excused > min(2, count(k.sites, k.proves)))
 		inBudget := count(k.sites, func(s *site) bool { return k.excused(s) && (k.tolerate == "" || k.canBeSuspect(s)) })
-		k.check(many || k.account.Stage > 0 || inBudget > 0, "8: StillBroken although few nodes are broken")
-		k.check(len(k.sick.possible)+len(k.tolerated) > 0, "8: StillBroken without a sick node")
+		k.check(many || k.account.Stage > 0 || inBudget > 0, "5: StillBroken although few nodes are broken")
+		k.check(len(k.sick.possible)+len(k.tolerated) > 0, "5: StillBroken without a sick node")
 	case k.says("CanariesLost") && !k.noRecord:
 		harmed := count(k.met, func(name string) bool {
 			s := k.site(name)
 			return s.node == nil && len(s.pods) > 0 || k.hasLeft(s) && !slices.Contains(k.approvable, name) || k.isTolerated(s)
 		})
-		k.check(harmed > 1 || k.restaged, "8: CanariesLost although the removed canaries had baked")
+		k.check(harmed > 1 || k.restaged, "5: CanariesLost although the removed canaries had baked")
 	}
 }
 
@@ -156,20 +156,20 @@ func (k *checker) checkComplete() {
 		return
 	}
 	deleted := k.stable != "" && k.revisionOf(k.stable) == nil // nothing shows which nodes it selects
-	k.check(k.current.pool != "typo" || k.wayBack || deleted || count(k.cache.nodes, k.byHash[k.account.Stable].mayStartOn) == 0, "9: Complete without any pod")
+	k.check(k.current.pool != "typo" || k.wayBack || deleted || count(k.cache.nodes, k.byHash[k.account.Stable].mayStartOn) == 0, "6: Complete without any pod")
 	broken := count(k.sites, func(s *site) bool {
 		if k.account.WhyLeftOut(s.name) == "NodeNew" {
 			return false
 		}
 		return k.candidate(s) && !k.done(s) && (k.hadItsTime(s.updated) || k.excused(s) && k.stuck(s))
 	})
-	k.check(!k.areMany(broken), "9: Complete although the daemon is broken on many nodes")
+	k.check(!k.areMany(broken), "6: Complete although the daemon is broken on many nodes")
 	for _, s := range filter(k.sites, func(s *site) bool { return !k.done(s) }) {
 		why := k.account.WhyLeftOut(s.name) // checkNames has checked it
 		k.saw("Complete with a "+string(why)+" node", k.candidate(s))
-		k.check(!k.candidate(s) && !k.reached(s) || why != "" || s.node == nil && k.leftOut(s), "9: Complete while a node lacks an available updated pod")
+		k.check(!k.candidate(s) && !k.reached(s) || why != "" || s.node == nil && k.leftOut(s), "6: Complete while a node lacks an available updated pod")
 		if k.saw("a node is left out", k.current.mayStayOn(s.node) && len(s.pods) > 0) {
-			k.check(why != "", "9: the status does not name a node that is left out")
+			k.check(why != "", "6: the status does not name a node that is left out")
 		}
 	}
 }

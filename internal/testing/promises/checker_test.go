@@ -239,14 +239,14 @@ func (k *checker) checkStages() {
 	}
 	if !k.approved() {
 		k.saw("a used approval", k.cache.spec.approval == k.revision.Hash && k.says("AwaitingApproval"))
-		k.check(claim == 0, "7: a stage has passed without an approval for this attempt")
+		k.check(claim == 0, "3: a stage has passed without an approval for this attempt")
 		k.passed, k.restaged = 0, k.restaged || k.passed > 0
 	}
 	if k.wasStable { // a stable revision does not show which stages have passed
 		k.passed, k.wasStable = claim, false
 	}
 	k.followNewPools()
-	k.check(claim >= k.passed, "5: a passed stage is open again")
+	k.check(claim >= k.passed, "3: a passed stage is open again")
 	for ; k.passed < claim; k.passed, k.opened = k.passed+1, k.now {
 		k.check(!k.mustWait(), "3: a stage passes while old pods fail")
 		k.checkEvidence(k.stages[k.passed])

@@ -43,19 +43,19 @@ func (k *checker) rolledBack(to *template) {
 	k.check(!k.keepSpec, "the template is written with keepSpec")
 	k.check(!k.isRejected, "a rejected template is rolled back")
 	works := func(p *pod) bool { return p.template == to && k.available(p) }
-	k.check(to == k.byHash[k.stable] && (count(k.cache.pods, works) > 0 || k.stableWorked(true)), "6: a rollback goes to a revision that is not known to work")
-	k.check(len(k.blamed) > 0, "6: a rollback without a failed node")
-	k.check(k.rollback && !k.wayBack && !k.cache.spec.paused && !k.steers && k.owner.Empty(), "6: a rollback that is not allowed")
+	k.check(to == k.byHash[k.stable] && (count(k.cache.pods, works) > 0 || k.stableWorked(true)), "3: a rollback goes to a revision that is not known to work")
+	k.check(len(k.blamed) > 0, "3: a rollback without a failed node")
+	k.check(k.rollback && !k.wayBack && !k.cache.spec.paused && !k.steers && k.owner.Empty(), "3: a rollback that is not allowed")
 }
 
 // checkStart checks the write with which the update of a node starts.
 func (k *checker) checkStart(s *site) {
 	k.check(!k.halted && !k.unrecorded, "a node starts although the record is unreadable or was not written")
 	k.check(!k.rejects(k.current), "a node starts to update to a rejected template")
-	k.check(!k.cache.spec.paused, "6: a node starts during a pause")
+	k.check(!k.cache.spec.paused, "3: a node starts during a pause")
 	k.check(s.node == nil || !s.node.held, "a node starts although the custom policy holds it")
 	repair := k.wayBack && (!k.available(s.outdated) || s.down())
-	k.check(repair || k.now < k.closes || k.now >= k.opens, "6: a node starts outside the window")
+	k.check(repair || k.now < k.closes || k.now >= k.opens, "3: a node starts outside the window")
 	k.saw("a repair outside the window", k.now >= k.closes && k.now < k.opens)
 	risky := s.outdated != nil && s.node != nil && !repair && !k.broken(s, s.outdated) && !k.blocksByFlapping(s)
 	if risky {
@@ -88,7 +88,7 @@ func (k *checker) checkBudgets(s *site) {
 	}
 	risked := func(o *site) bool { return o.risked && (!o.asked || !s.requested) } // a prepared node goes before one that was just asked
 	damaged := func(o *site) bool { return risked(o) || k.damaged(o) }
-	uses, promise := damaged, "2: a briefly unready pod"
+	uses, promise := damaged, "1: a briefly unready pod"
 	if !k.saw("a briefly unready pod", !k.available(s.outdated)) {
 		uses, promise = func(o *site) bool { return risked(o) || k.unavailable(o) || k.reserved(o) && !k.hasOwnPlace(s) }, "1: an available pod"
 	}
@@ -157,7 +157,7 @@ func (k *checker) checkVictims(victims []string, size int) {
 	k.saw("a full later step", k.passed > 0 && k.stages[k.passed].step && present == size)
 	k.saw("a replaced canary", len(victims) > size)
 	k.check(present <= size, "3: a node starts before its turn")
-	k.check(k.passed > 0 || len(victims) <= 2*size, "2: the canary uses up more than twice its size")
+	k.check(k.passed > 0 || len(victims) <= 2*size, "1: the canary uses up more than twice its size")
 }
 
 func (k *checker) needsNoTurn(s *site) bool {
@@ -185,7 +185,7 @@ func (k *checker) checkRepairs() {
 	for _, s := range k.sites {
 		if s.live == 1 && s.outdated != nil && !s.outdated.ready && k.current.mayStayOn(s.node) && !s.is(unreachable) && !s.node.held {
 			k.saw("a repair on the way back", true)
-			k.check(s.started || k.canKeepUnreadyPod(s), "6: an unready pod stays on the way back")
+			k.check(s.started || k.canKeepUnreadyPod(s), "3: an unready pod stays on the way back")
 		}
 	}
 }

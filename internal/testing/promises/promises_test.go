@@ -151,11 +151,11 @@ func run(ctx context.Context, seed int, choose func(dice) *setup, r *report) {
 			p.checkEnd(ctx)
 			return
 		}
-		if c.noRecord && tick > 2*calm { // promise 8 needs the record
+		if c.noRecord && tick > 2*calm { // promise 5 needs the record
 			return
 		}
 	}
-	r.check(false, "8: the update does not end, in the phase "+u.phase())
+	r.check(false, "5: the update does not end, in the phase "+u.phase())
 }
 
 // begin starts the first update. In some runs, it is the undo of a release that has completed an hour ago.

@@ -132,7 +132,7 @@ func (u *user) setRecord(r *appsv1.ControllerRevision, text string) {
 
 func (t *template) isGood() bool { return t != nil && t.behavior == good && t.pool != "typo" }
 
-// settle provides what promise 8 needs: a good revision, working nodes, and a user who does what the status asks for.
+// settle provides what promise 5 needs: a good revision, working nodes, and a user who does what the status asks for.
 func (u *user) settle() {
 	switch stable := u.byHash[u.status.Stable]; {
 	case u.awaitsReturn():
