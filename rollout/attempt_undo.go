@@ -40,8 +40,11 @@ func (s *observed) repairLimit() Limit {
 	r := &s.attempt.Record
 	hasWorked := slices.Contains(s.attempt.StableHashes, s.outdated.hash()) || s.outdated.hash() == r.Previous
 	beganInAttempt := s.lastChange().After(r.Started) // so it is not why the user went back
+	hasFailed := s.outdated.hash() == r.Undone && len(r.UndoneOn) > 0
 	switch {
-	case hasWorked && beganInAttempt && r.Undoing: // even a crash loop can be a short outage
+	case s.isDown() && !hasWorked: // the undone release can keep the node down
+		return LimitRepair
+	case r.Undoing && beganInAttempt && !hasFailed: // even a crash loop can be a short outage
 		return limitRiskyRepair
 	case s.oldBroken, s.isDown():
 		return LimitRepair

@@ -2,6 +2,7 @@ package promises_test
 
 import (
 	"slices"
+	"strings"
 )
 
 func (k *checker) podCreated(p *pod) {
@@ -205,8 +206,11 @@ func (k *checker) undoWorks() bool {
 func (k *checker) canRecover(s *site) bool {
 	p := s.outdated
 	hasWorked, isNew := slices.Contains(k.onceStable, p.hash), max(p.since, s.node.since) > k.start
-	if k.broken(s, p) || s.down() {
+	switch {
+	case s.down():
 		return hasWorked && isNew
+	case k.broken(s, p): // an outage can be the cause, unless the release is known to fail
+		return isNew && !strings.Contains(k.account.Message, "Revision "+p.hash+" failed on")
 	}
 	return hasWorked || isNew
 }

@@ -45,6 +45,11 @@ func TestFailedUndoAndBadFixesShareOneBudget(t *testing.T) {
 	}
 }
 
+func TestFailedUndoOfAnUnfinishedUpdateSitsOutAnOutage(t *testing.T) {
+	h := playSteps(t, variant{keepSpec: true, approval: true, budget: 2}, "good approve! undo-broken-v1 outage")
+	require.Zero(t, h.judge.violations, h.ending())
+}
+
 func TestUndoCannotBeAborted(t *testing.T) {
 	l, v2 := duringUndo(t, production)
 	_, err := control.Abort(l.snapshotNow())
