@@ -26,6 +26,12 @@
   inputs: [rollouts/unready-old-pods-ignore-limits.yaml]
   changes: [".nodes[].story", .report.rollout.failed, .report.until, .rollout.failed, .rollout.wayBack]
 
+- why: A new pod that has not been ready once in two deadlines is Stalled, even if old pods fail too.
+  releases: ["1883398", "85f1929", "13fe684"]
+  commands: [status]
+  inputs: [rollouts/unready-old-pods-ignore-limits.yaml]
+  changes: [exit 3 to 4]
+
 - why: Without Nodes the state is unknown, so status gives an error instead of Complete.
   releases: [d736b10, "1883398"]
   commands: [status]
