@@ -47,7 +47,7 @@ func TestRandomRolloutsPassTheAudit(t *testing.T) {
 // TestRandomHistoriesPassTheAudit lets undos, fixes, aborts and retries follow each other, with new faults each time.
 func TestRandomHistoriesPassTheAudit(t *testing.T) {
 	seen := map[string]int{}
-	for seed := range uint64(gen.Sample(gen.Seeds(50, 2000))) {
+	for seed := range uint64(gen.Seeds(50, 2000)) {
 		r := rand.New(rand.NewPCG(seed, 7))
 		s, o := randomRollout(t, seed)
 		for step := range 5 {
