@@ -9,7 +9,7 @@ import (
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
-// This file puts the next record together, in four steps. policy_start.go and policy_pull_waits.go only compute values for it.
+// This file puts the next record together, in four steps. Other files, such as policy_start.go, have the details.
 //
 //  1. withOrder applies an abort or a retry to the stored record, when the objects are loaded.
 //  2. evaluateNodes resumes that record, or begins a new attempt.

@@ -35,15 +35,10 @@ func (c *cluster) planUnwatched(plan *Plan) {
 
 // wasUnwatched reports whether the DaemonSet has been without a policy since the last record.
 func (a *attempt) wasUnwatched() bool {
-	switch {
-	case a.records.holder == nil:
+	if a.records.holder == nil {
 		return false
-	case a.records.stored.Unwatched:
-		return true
-	case a.options.Steer:
-		return condition.MissedUpdates(a.ds.obj)
 	}
-	return false
+	return a.records.stored.Unwatched || a.options.Steer && condition.MissedUpdates(a.ds.obj)
 }
 
 // finishedUnwatched reports whether the attempt of the last record has reached all nodes without a policy.
@@ -70,7 +65,7 @@ func (a *attempt) stableWithoutPolicy() string {
 			continue
 		case !isReady(p.obj):
 			unready++
-		case a.hasStarted(p.obj):
+		case a.hasBeenAvailable(p.obj):
 			ready++
 		}
 	}
@@ -83,8 +78,8 @@ func (a *attempt) stableWithoutPolicy() string {
 	return hashOf(oldest.obj.Labels)
 }
 
-// hasStarted reports whether a ready pod is available, or so old that it only waits for minReadySeconds after a restart.
-func (a *attempt) hasStarted(obj *corev1.Pod) bool {
+// hasBeenAvailable reports whether a ready pod is available, or so old that it only waits for minReadySeconds after a restart.
+func (a *attempt) hasBeenAvailable(obj *corev1.Pod) bool {
 	health, _ := rollout.HealthOf(obj, a.ds.obj.Spec.MinReadySeconds, a.now)
 	minReady := time.Duration(a.ds.obj.Spec.MinReadySeconds) * time.Second
 	return health == rollout.Available || a.now.Sub(rollout.UpdatedAt(obj))-minReady > a.deadline()

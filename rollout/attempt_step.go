@@ -157,7 +157,7 @@ func (s *weighed) countProgress(u *NodeUpdate, result *policyResult) (p Progress
 		u.UsesBudget, p.Unavailable = false, 0
 	case s.skipped == Rejected: // no rank may wait for a pod that stays
 		p.Complete = 1 - p.Unavailable
-	case s.sick && s.isSuspect() && s.works() && !s.evidence.isFor(): // the pod can be available between two crashes
+	case s.isSickSuspect() && !s.evidence.isFor(): // the pod can be available between two crashes
 		u.UsesBudget = true
 	case s.part == reachedPart && !s.succeeded: // Kubernetes forgets a node that a surge pod has taken down
 		u.UsesBudget = u.UsesBudget || s.attempt.Rules.LimitDamage

@@ -82,6 +82,9 @@ func (s *observed) hasUndonePod() bool {
 // isSuspect reports whether it is still unknown if the node or the templates are the cause of its failures.
 func (s *observed) isSuspect() bool { return inSet(s.attempt.Record.Suspects, s.digest) }
 
+// isSickSuspect reports whether a suspect is sick and up. If it is down, the rules for such nodes apply.
+func (s *observed) isSickSuspect() bool { return s.sick && s.isSuspect() && s.works() }
+
 // hasWorkingPod reports whether the daemon works on a suspect.
 func (s *weighed) hasWorkingPod() bool {
 	if s.isUntouched() { // the young pods of an overtaken undo leave the record together, which saves writes

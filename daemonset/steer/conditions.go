@@ -23,7 +23,7 @@ const (
 	// revision, or "None" if no update is complete yet.
 	Steered appsv1.DaemonSetConditionType = condition.Steered
 	// Recorded is true if the program that steers may write the record of the rollout. If it is false, its message says what
-	// the rollout can forget. After a hand-back, it stays false until the record is up to date again.
+	// the rollout can forget. After a hand-back, or a strategy other than OnDelete, it is false until the record is up to date again.
 	//
 	// It shows Options.Record.
 	Recorded appsv1.DaemonSetConditionType = condition.Recorded
