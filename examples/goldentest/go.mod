@@ -3,7 +3,7 @@ module github.com/daemonplan/daemonplan/examples/goldentest
 go 1.26.0
 
 require (
-	github.com/daemonplan/daemonplan v0.0.0-20261230105919-e9c0e7883a7b
+	github.com/daemonplan/daemonplan v0.0.0-20261230115827-9d412b679617
 	k8s.io/api v0.37.2
 )
 
