@@ -102,6 +102,7 @@ func (d *decoder) object(p part, h header) content {
 	}
 	e.hasNamespace = e.object.GetNamespace() != ""
 	e.object.SetNamespace(e.id.namespace)
+	e.object.SetName(e.id.name)                                             // so that each object finds its own entry
 	e.object.GetObjectKind().SetGroupVersionKind(schema.GroupVersionKind{}) // because items of a typed list have none
 	d.trim(e.object)
 	if h.kind == daemonSetKind || d.mayBeTyped && (h.kind == nodeKind || e.object.GetResourceVersion() == "") {

@@ -5,7 +5,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"iter"
-	"strings"
+	"unicode/utf8"
 )
 
 // endOfValue returns the length of the JSON value at the start of text, or -1 if text ends inside the value. It only
@@ -113,8 +113,8 @@ func stringOf(value []byte) string {
 	if len(value) == 0 || value[0] != '"' {
 		return ""
 	}
-	if bytes.IndexByte(value, '\\') < 0 {
-		return strings.ToValidUTF8(string(value[1:len(value)-1]), "\ufffd") // as package json does
+	if bytes.IndexByte(value, '\\') < 0 && utf8.Valid(value) { // otherwise the decoder changes the text, and both must agree
+		return string(value[1 : len(value)-1])
 	}
 	var text string
 	if err := json.Unmarshal(value, &text); err != nil {

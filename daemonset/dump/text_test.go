@@ -127,6 +127,26 @@ func TestTextThatLooksLikeAMissingTime(t *testing.T) {
 	assert.Equal(t, "null", c.Nodes()[0].Annotations["restartedAt"])
 }
 
+// TestNamesAreReadAsByTheDecoder guards that the name under which an object is found is the one that it has.
+func TestNamesAreReadAsByTheDecoder(t *testing.T) {
+	for written, want := range map[string]string{
+		"\"name\":\"a\xff\"":               "a\ufffd",
+		"\"name\":\"a\xe4\xf6b\"":          "a\ufffd\ufffdb", // two letters of Latin-1
+		"\"name\":\"a\xe2\x82\"":           "a\ufffd\ufffd",  // a character that is cut off
+		`"name":"a\ud800\u0062"`:           "a\ufffdb",
+		`"n\u0061me":"a"`:                  "a",
+		`"name":"a","name":"b"`:            "b",
+		`"name":"a","Name":"b"`:            "a",
+		`"name":"a\"Time","namespace":"b"`: `a"Time`,
+		`"name":"a","labels":{"name":"b"}`: "a",
+	} {
+		found := clusterOfText(t, `{"apiVersion":"apps/v1","kind":"DaemonSet","metadata":{`+written+`}}`).DaemonSets()
+		require.Len(t, found, 1, written)
+		assert.Equal(t, want, found[0].Name, written)
+		assert.Equal(t, want, found[0].Objects.DaemonSet.Name, written)
+	}
+}
+
 func TestInvalidOtherPodIsNoted(t *testing.T) {
 	c := clusterOfText(t, all)
 	require.NoError(t, c.Read("g", strings.NewReader("{apiVersion: v1, kind: Pod}")))
