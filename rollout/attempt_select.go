@@ -80,7 +80,7 @@ func (t *Totals) allowOutOfTurn(a *Attempt, q *quotas) {
 		early.nodes = 1
 	}
 	damaged := &early
-	if t.needStep(limitDamaged) && t.isIdle() && t.stagePhase(a) == AwaitingApproval { // that can take days, in which nothing reports these pods
+	if t.isIdle() && t.nodes.updated() > 0 { // the fix works so far, and gets one node at a time
 		damaged = &quota{1, closed.reason}
 	}
 	for _, b := range t.buckets {

@@ -27,12 +27,12 @@ func (s *weighed) testsUndo() bool {
 	return s.isWithinDeadline(UpdatedAt(s.updated.Object)) // without a readiness probe, a pod is available until its first crash
 }
 
-// hasFreshProof reports whether the node shows that a new pod can work. A pod from before an undo has its image and Secrets already.
+// hasFreshProof reports whether the node shows that a new pod can work. A pod of an earlier attempt has its image and Secrets already.
 func (s *weighed) hasFreshProof() bool {
-	if s.evidence != worksReached {
+	if s.evidence != worksReached || s.updated == nil {
 		return false
 	}
-	return s.onTrial || s.updated != nil && !UpdatedAt(s.updated.Object).Before(s.attempt.Record.Started)
+	return !UpdatedAt(s.updated.Object).Before(s.attempt.Record.Started)
 }
 
 // repairLimit returns the limit for a node that needs a repair. A repair is risky if the outdated pod would probably recover.

@@ -69,6 +69,41 @@ func TestEndings(t *testing.T) {
 	}
 }
 
+// TestLongHistories plays histories of four actions, in variants for which the gate plays three. Each guards another rule.
+func TestLongHistories(t *testing.T) {
+	for _, steps := range []string{
+		"good approve! undo-broken-v1 outage",         // a failed undo of an unfinished update sits out an outage
+		"good approve! undo-broken-v1 undo-broken-v2", // an approval hides no new pods that fail
+		"good undo-broken-v1 outage! undo-broken-v2!", // an outage delays the fix for the damage of an undo
+		"bad! crash! bad! outage!",                    // the same for the damage of a release
+	} {
+		for _, v := range variants() {
+			if v.budget != 2 || strings.Contains(steps, "approve") && !v.approval {
+				continue
+			}
+			t.Run(steps+"/"+v.String(), func(t *testing.T) {
+				h := playSteps(t, v, steps)
+				h.finish()
+				require.Zero(t, h.judge.violations)
+			})
+		}
+	}
+}
+
+func TestApprovalNamesFailedNewPods(t *testing.T) {
+	for _, steers := range []bool{false, true} {
+		v := variant{keepSpec: true, approval: true, budget: 2, steers: steers}
+		h := playSteps(t, v, "good approve! undo-broken-v1 undo-broken-v2")
+		require.Equal(t, "[v2] v2 v2 [v1] AwaitingApproval", h.ending())
+		require.True(t, h.judge.stalled)
+		require.Contains(t, h.message(), "each new pod fails")
+
+		h = playSteps(t, v, "good approve! undo-broken-v1 undo-v2")
+		require.Equal(t, "v2 v2 v2 v2 AwaitingApproval", h.ending())
+		require.False(t, h.judge.stalled)
+	}
+}
+
 func TestAdviceAfterAHistory(t *testing.T) {
 	for _, tt := range []struct {
 		steers      bool

@@ -2,7 +2,7 @@ package scenarios_test
 
 import (
 	"fmt"
-	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -43,11 +43,6 @@ func TestFailedUndoAndBadFixesShareOneBudget(t *testing.T) {
 			require.Equal(t, c.nodes, l.available())
 		})
 	}
-}
-
-func TestFailedUndoOfAnUnfinishedUpdateSitsOutAnOutage(t *testing.T) {
-	h := playSteps(t, variant{keepSpec: true, approval: true, budget: 2}, "good approve! undo-broken-v1 outage")
-	require.Zero(t, h.judge.violations, h.ending())
 }
 
 func TestUndoCannotBeAborted(t *testing.T) {
@@ -104,25 +99,67 @@ func TestUndoKeepsThePodOfANodeThatRejectsPullPods(t *testing.T) {
 	}
 }
 
-func TestOnlyDamageIsRepairedBeforeTheApproval(t *testing.T) {
-	for name, bad := range map[string][]string{"good fix": {"v1"}, "bad fix": {"v1", "v3"}} {
-		l := withStableV2(t, 6, 3)
-		l.setPolicy(production + ", approval: manual")
-		l.crashImages(bad...)
-		l.release("v1")
-		l.run(time.Minute)
-		l.release("v3")
-		l.crashOn(func(node, image string) bool { return node == "n05" || slices.Contains(bad, image) }) // a sick node waits
-		l.run(9 * time.Minute)
-		before := l.nodesWith("v3")
-		l.run(10 * time.Minute)
-		require.Equal(t, []string{"n03", "n04", "n05"}, l.nodesWith("v2"), name)
-		if name == "good fix" {
-			require.Len(t, before, 1)
-			require.Empty(t, l.nodesWith("v1"))
-			l.requirePhase(rollout.AwaitingApproval)
-		} else {
-			require.Equal(t, before, l.nodesWith("v3"))
+// TestDamageWaitsTwoDeadlinesForTheFix lets an undo break three nodes. One becomes the canary of the fix, whose stage stays open.
+func TestDamageWaitsTwoDeadlinesForTheFix(t *testing.T) {
+	for phase, fields := range map[rollout.Phase]string{
+		rollout.AwaitingApproval:                production + ", approval: manual",
+		rollout.Phase(rollout.CanaryIncomplete): strings.Replace(production, "bakeTime: 10m", "bakeTime: 2h", 1),
+	} {
+		for name, crashesAfter := range map[string]time.Duration{"good fix": 0, "bad fix": time.Nanosecond, "late crash": 8 * time.Minute} {
+			t.Run(string(phase)+"/"+name, func(t *testing.T) {
+				l := withStableV2(t, 6, 3)
+				l.setPolicy(fields)
+				l.crashImages("v1")
+				l.release("v1")
+				l.run(time.Minute)
+				l.release("v3")
+				crashes := l.now.Add(crashesAfter)
+				l.crashOn(func(node, image string) bool { // n05 is sick, and waits for its turn
+					return node == "n05" || image == "v1" || image == "v3" && crashesAfter > 0 && l.now.After(crashes)
+				})
+				l.run(9 * time.Minute)
+				before := l.nodesWith("v3")
+				l.run(10 * time.Minute)
+				require.Equal(t, []string{"n03", "n04", "n05"}, l.nodesWith("v2"))
+				if crashesAfter > 0 {
+					require.Equal(t, before, l.nodesWith("v3"))
+					require.True(t, l.plan.Rollout.Stalled, l.plan.Rollout.String())
+					return
+				}
+				require.Len(t, before, 1)
+				require.Empty(t, l.nodesWith("v1"))
+				l.requirePhase(phase)
+				require.False(t, l.plan.Rollout.Stalled)
+			})
 		}
+	}
+}
+
+// TestPodsOfAnEarlierAttemptFreeNoBudget undoes an unfinished update, and applies it again. Both templates no longer start.
+func TestPodsOfAnEarlierAttemptFreeNoBudget(t *testing.T) {
+	for _, c := range []struct{ nodes, updated, budget int }{{3, 2, 1}, {10, 6, 2}, {20, 9, 3}} {
+		t.Run(fmt.Sprint(c), func(t *testing.T) {
+			l := newTimeline(t, c.nodes, c.budget, fmt.Sprintf("%s, partition: %d", production, c.nodes-c.updated))
+			l.keepsRejected = true
+			l.release("v2")
+			l.run(20 * time.Minute)
+			require.Len(t, l.nodesWith("v2"), c.updated)
+
+			broken := l.now
+			l.status = func(p *corev1.Pod) string {
+				if p.CreationTimestamp.Time.Before(broken) {
+					return "ready"
+				}
+				return "crash"
+			}
+			l.release("v1")
+			l.setPolicy(production)
+			l.run(12 * time.Minute)
+			require.Equal(t, c.nodes-c.budget, l.available())
+			l.release("v2")
+			l.run(12 * time.Minute)
+			require.Equal(t, c.nodes-c.budget, l.available())
+			require.True(t, l.plan.Rollout.Stalled, l.plan.Rollout.String())
+		})
 	}
 }
