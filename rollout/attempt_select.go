@@ -80,7 +80,7 @@ func (t *Totals) allowOutOfTurn(a *Attempt, q *quotas) {
 		early.nodes = 1
 	}
 	damaged := &early
-	if t.isIdle() && t.nodes.updated() > 0 { // the fix works so far, and gets one node at a time
+	if early.nodes == 0 && t.canRepairDamage(closed.reason) { // only one node at a time goes early
 		damaged = &quota{1, closed.reason}
 	}
 	for _, b := range t.buckets {

@@ -64,20 +64,10 @@ func (s *weighed) limitBeforeTurn() Limit {
 		return LimitTurn
 	case s.held: // its gate waits for a working pod, and no other node may get a request
 		return LimitPolicy
-	case s.isDamaged() && s.fixIsOverdue():
+	case s.isDamaged() && s.hasWaitedForFix():
 		return limitDamaged
 	}
 	return LimitEarly
-}
-
-// fixIsOverdue reports whether a pod that an earlier attempt has broken has waited for two deadlines. Nothing reports such a pod,
-// and a bake or an approval can take days. It waits at first, because the fix can do worse, such as take its node down.
-func (s *observed) fixIsOverdue() bool {
-	started := s.attempt.Record.Started
-	if s.attempt.Rules.MaxFailed == nil || started.IsZero() {
-		return false
-	}
-	return !s.isWithinDeadline(started.Add(s.deadline()))
 }
 
 func (s *weighed) limitInTurn(u *NodeUpdate) {

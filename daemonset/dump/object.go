@@ -101,8 +101,8 @@ func (d *decoder) object(p part, h header) content {
 		return content{invalid: []*objectError{e.id.errorAt(p.place, err)}}
 	}
 	e.hasNamespace = e.object.GetNamespace() != ""
+	e.object.SetName(e.id.name) // so that each object finds its own entry
 	e.object.SetNamespace(e.id.namespace)
-	e.object.SetName(e.id.name)                                             // so that each object finds its own entry
 	e.object.GetObjectKind().SetGroupVersionKind(schema.GroupVersionKind{}) // because items of a typed list have none
 	d.trim(e.object)
 	if h.kind == daemonSetKind || d.mayBeTyped && (h.kind == nodeKind || e.object.GetResourceVersion() == "") {

@@ -49,7 +49,8 @@
 // Kubernetes replaces all unready outdated pods at once, so a short outage could spread a bad release. With a policy, such a pod waits
 // for its stage. A broken pod then needs no budget. A pod that is only briefly unready waits while reached nodes fill the budget.
 // If broken pods of later stages fill the budget, one of them at a time updates before its stage. With maxFailed, so do pods that
-// an earlier attempt has broken, once this attempt is two deadlines old and its pods work.
+// an earlier attempt has broken, once this attempt is two deadlines old. A canary must have baked or been ready for a deadline,
+// and no new pod may fail.
 //
 // A broken pod can also be what keeps its node down. On a node with Ready=False, the update therefore deletes a broken outdated pod
 // before its stage. It spares a stable pod on an eligible node that went down during the attempt. A pause, a closed window, the

@@ -25,7 +25,7 @@ var tables = []sentenceTable{
 	{
 		"Phase", "phases.txt",
 		"`status` shows the state of each DaemonSet. A rollout with a policy also has a phase of its own, which ends as `Complete`.\n" +
-			"In the last two groups, its [condition `Stalled`](objects.md#conditions) is true. It is also true if a pause, or the wait for an approval, would hide failed pods.",
+			"In the last two groups, its [condition `Stalled`](objects.md#conditions) is true. It is also true if too many pods have failed in a pause, or if all new pods fail before an approval.",
 		explain.OfPhase,
 	},
 	{

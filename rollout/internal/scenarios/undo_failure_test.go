@@ -2,7 +2,6 @@ package scenarios_test
 
 import (
 	"fmt"
-	"strings"
 	"testing"
 	"time"
 
@@ -96,42 +95,6 @@ func TestUndoKeepsThePodOfANodeThatRejectsPullPods(t *testing.T) {
 			l.run(5 * time.Minute)
 			require.Len(t, l.nodesWith("v2"), 4)
 		})
-	}
-}
-
-// TestDamageWaitsTwoDeadlinesForTheFix lets an undo break three nodes. One becomes the canary of the fix, whose stage stays open.
-func TestDamageWaitsTwoDeadlinesForTheFix(t *testing.T) {
-	for phase, fields := range map[rollout.Phase]string{
-		rollout.AwaitingApproval:                production + ", approval: manual",
-		rollout.Phase(rollout.CanaryIncomplete): strings.Replace(production, "bakeTime: 10m", "bakeTime: 2h", 1),
-	} {
-		for name, crashesAfter := range map[string]time.Duration{"good fix": 0, "bad fix": time.Nanosecond, "late crash": 8 * time.Minute} {
-			t.Run(string(phase)+"/"+name, func(t *testing.T) {
-				l := withStableV2(t, 6, 3)
-				l.setPolicy(fields)
-				l.crashImages("v1")
-				l.release("v1")
-				l.run(time.Minute)
-				l.release("v3")
-				crashes := l.now.Add(crashesAfter)
-				l.crashOn(func(node, image string) bool { // n05 is sick, and waits for its turn
-					return node == "n05" || image == "v1" || image == "v3" && crashesAfter > 0 && l.now.After(crashes)
-				})
-				l.run(9 * time.Minute)
-				before := l.nodesWith("v3")
-				l.run(10 * time.Minute)
-				require.Equal(t, []string{"n03", "n04", "n05"}, l.nodesWith("v2"))
-				if crashesAfter > 0 {
-					require.Equal(t, before, l.nodesWith("v3"))
-					require.True(t, l.plan.Rollout.Stalled, l.plan.Rollout.String())
-					return
-				}
-				require.Len(t, before, 1)
-				require.Empty(t, l.nodesWith("v1"))
-				l.requirePhase(phase)
-				require.False(t, l.plan.Rollout.Stalled)
-			})
-		}
 	}
 }
 

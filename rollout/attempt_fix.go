@@ -1,0 +1,48 @@
+package rollout
+
+// A pod that an earlier attempt has broken does not make the update Stalled, and a bake or an approval can take days. Such a pod
+// therefore gets the fix before its stage. It waits at first, because the fix can do worse, such as take its node down.
+
+// hasWaitedForFix reports whether the attempt is two deadlines old. With a short bake, the stage has passed by then.
+func (s *observed) hasWaitedForFix() bool {
+	started := s.attempt.Record.Started
+	if s.attempt.Rules.MaxFailed == nil || started.IsZero() {
+		return false
+	}
+	return !s.isWithinDeadline(started.Add(s.deadline()))
+}
+
+// provesFix reports whether the updated pod has baked, or has been ready for a deadline when the damaged nodes have waited.
+func (s *weighed) provesFix() bool {
+	r := &s.attempt.Record
+	switch {
+	case s.stage == nil, s.attempt.Rules.MaxFailed == nil, r.Started.IsZero(): // no node waits for this answer
+		return false
+	case s.evidence != worksReached || s.updated == nil:
+		return false
+	case r.Passed > 0: // an earlier stage has tested the fix
+		return true
+	case !s.isInOpenStage(): // a new node has tested no upgrade
+		return false
+	case !s.terms.Pending:
+		return true
+	}
+	ready := ReadyChanged(s.updated.Object)
+	if !ready.After(r.Started.Add(s.deadline())) { // hasWaitedForFix covers the rest of its deadline, so the usual canary needs no timer
+		return true
+	}
+	return !s.isWithinDeadline(ready) // a pause, a closed window or an outage has delayed the canary
+}
+
+// canRepairDamage reports whether one more damaged node can get the fix. The reason is that of the nodes that wait for the stage.
+func (t *Totals) canRepairDamage(wait Reason) bool {
+	switch {
+	case wait != CanaryIncomplete && wait != LowerRanksFirst: // the update has stopped, for example with CanariesLost
+		return false
+	case !t.isIdle(): // the last repair has yet to work
+		return false
+	case t.nodes.againstRelease() > 0: // also below Rules.MaxFailed, and between two crashes
+		return false
+	}
+	return t.nodes.count(nodesProvingFix) > 0
+}
