@@ -1,5 +1,11 @@
 package rollout
 
+import (
+	"time"
+
+	"github.com/daemonplan/daemonplan/internal/kube"
+)
+
 // A pod that an earlier attempt has broken does not make the update Stalled, and a bake or an approval can take days. Such a pod
 // therefore gets the fix before its stage. It waits at first, because the fix can do worse, such as take its node down.
 
@@ -45,4 +51,15 @@ func (t *Totals) canRepairDamage(wait Reason) bool {
 		return false
 	}
 	return t.nodes.count(nodesProvingFix) > 0
+}
+
+// endOfWait returns until when the node waits for a stage that only bakes. Zero means that the time is unknown.
+func (u *NodeUpdate) endOfWait(bakedAt time.Time) time.Time {
+	switch {
+	case u.Limit == limitDamaged: // it depends on the canary, and on the repairs before this one
+		return time.Time{}
+	case u.result().isIn(damagedNodes): // hasWaitedForFix has set this timer
+		return kube.Earlier(bakedAt, u.Recheck())
+	}
+	return bakedAt
 }

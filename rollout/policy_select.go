@@ -91,7 +91,7 @@ func (t *Totals) until(u *NodeUpdate, reason Reason) time.Time {
 	case !u.Limit.isBeforeTurn():
 		return t.pendingUntil(u.Terms().Rank)
 	case t.nodes.onlyBakes() && t.nodes.byStanding[memberWithoutVerdict] == 0:
-		return t.bakedAt
+		return u.endOfWait(t.bakedAt)
 	}
 	return time.Time{}
 }

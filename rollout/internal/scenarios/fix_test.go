@@ -75,6 +75,19 @@ func TestDamageIsRepairedOneNodeAtATime(t *testing.T) {
 	require.Empty(t, l.nodesWith("v1"))
 }
 
+func TestDamagedNodeReportsTheEndOfItsWait(t *testing.T) {
+	l := afterFailedUndo(t, 3)
+	l.setPolicy(longBake)
+	l.release("v3")
+	l.run(5 * time.Minute)
+	left := map[string]time.Duration{}
+	for _, n := range l.compute().Nodes {
+		left[n.Name] = n.Until.Sub(l.now).Round(time.Minute)
+	}
+	require.Equal(t, 5*time.Minute, left[l.nodesWith("v1")[0]])
+	require.Greater(t, left[l.nodesWith("v2")[0]], time.Hour)
+}
+
 func TestDamageWaitsForALateCanary(t *testing.T) {
 	l := afterFailedUndo(t, 3)
 	l.setPolicy(longBake + ", paused: true")
