@@ -121,6 +121,7 @@ func (a *attempt) newRecord(last *rollout.Record) rollout.Record {
 		r.Started = r.Opened
 		r.Sick = a.withFullNodes(&r)
 		r.Suspects = a.findSuspects()
+		r.Awaited = a.findMissing(&r)
 	}
 	return r
 }

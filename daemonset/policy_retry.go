@@ -1,6 +1,7 @@
 package daemonset
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -16,7 +17,9 @@ import (
 func forgetFailures(r *rollout.Record) {
 	r.Undone, r.UndoneOn, r.Cause = "", failedNodes(r), ""
 	r.Failed, r.Failures = nil, nil
-	r.Awaited, r.PullWaits = nil, nil // creates and pulls get a new deadline
+	// Creates and pulls get a new deadline.
+	r.Awaited, r.PullWaits = maps.Clone(r.Awaited), nil
+	maps.DeleteFunc(r.Awaited, func(node string, _ time.Time) bool { return !lackedPodBefore(r, node) })
 }
 
 // beginsRetry reports whether an order that is not stored yet has ended the rejection of the running attempt.

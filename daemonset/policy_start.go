@@ -7,33 +7,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/daemonplan/daemonplan/placement"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
 // This file finds what the first record of an attempt contains.
-
-// withFullNodes adds to Record.Sick the nodes that have no stable pod because none fits. Package rollout finds all other sick nodes by their pods.
-func (a *attempt) withFullNodes(r *rollout.Record) []rollout.Digest {
-	isFull := func(n *node) bool {
-		return len(n.pods) == 0 && n.decision == placement.Suspend && rollout.Outage(n.obj) == nil
-	}
-	if !slices.ContainsFunc(a.nodes, isFull) {
-		return r.Sick
-	}
-	sick := slices.Clone(r.Sick)
-	stable := a.readStable(r.Stable).matcher
-	for _, n := range a.nodes {
-		if !isFull(n) {
-			continue
-		}
-		if stable == nil || r.Undoing || stable.Decide(n.obj).ShouldRun() { // a node that only the new template selects has never lacked a stable pod
-			sick = append(sick, rollout.DigestOf(n.name))
-		}
-	}
-	slices.Sort(sick)
-	return slices.Compact(sick)
-}
 
 // findStart returns when a new attempt began.
 func (a *attempt) findStart(r *rollout.Record) time.Time {

@@ -19,8 +19,7 @@ func (a *attempt) hasUndoLeft(r *rollout.Record) bool {
 	case !slices.Contains(a.hashes, r.Stable):
 		return true
 	}
-	return a.hasPod(func(p *pod) bool { return !p.updated || p.state == Terminating }) ||
-		slices.ContainsFunc(a.nodes, func(n *node) bool { return len(n.pods) == 0 && n.decision.ShouldRun() })
+	return a.hasPod(func(p *pod) bool { return !p.updated || p.state == Terminating }) || slices.ContainsFunc(a.nodes, (*node).needsPod)
 }
 
 // returnBecomesUndo reports whether the user has just deployed the stable template, to which a rejection had returned the pods.
@@ -59,7 +58,8 @@ func (a *attempt) findSuspects() []rollout.Digest {
 	last := &a.records.newest
 	suspects := slices.Clone(last.Suspects)
 	for _, n := range a.nodes {
-		if !slices.ContainsFunc(n.pods, func(p pod) bool { return a.isDamageOfUndo(p.obj) }) {
+		gotNoPod := last.Undoing && n.needsPod()
+		if !gotNoPod && !slices.ContainsFunc(n.pods, func(p pod) bool { return a.isDamageOfUndo(p.obj) }) {
 			continue
 		}
 		if _, sick := slices.BinarySearch(last.Sick, rollout.DigestOf(n.name)); !sick {

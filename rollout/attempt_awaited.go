@@ -1,8 +1,11 @@
 package rollout
 
 import (
+	"maps"
 	"slices"
 	"time"
+
+	"github.com/daemonplan/daemonplan/internal/pulls"
 )
 
 // This file finds the nodes on which the new pod is not created, for example because of a quota; see Record.Awaited.
@@ -12,7 +15,7 @@ func (s *observed) expectsPod() bool {
 	switch {
 	case s.attempt.Rules.MaxFailed == nil, s.terms.Exempt: // no failure would count
 		return false
-	case !s.onTrial: // a trusted revision is not blamed for a missing pod
+	case !s.attempt.replacesPods():
 		return false
 	case !s.works(), !s.canGetPod(): // the node is the cause
 		return false
@@ -22,10 +25,15 @@ func (s *observed) expectsPod() bool {
 	return s.updated == nil
 }
 
+// replacesPods reports whether an update or an undo runs. Otherwise a missing pod is not worth a write of the record.
+func (a *Attempt) replacesPods() bool { return a.onTrial() || a.Record.Undoing }
+
 // isWithoutPod reports whether the node has no pod at all, and should get an updated one.
-func (s *observed) isWithoutPod() bool {
+func (s *weighed) isWithoutPod() bool {
 	switch {
-	case len(s.Pods) > 0 || !s.expectsPod():
+	case len(s.Pods) == 0 && s.exists() && s.attempt.Record.awaitedBefore(s.Name): // whatever the stage, and even while it is down
+		return true
+	case len(s.Pods) > 0 || !s.expectsPod() || s.isExempt():
 		return false
 	case !s.Missing: // without Rules.KeepStable, every new pod is updated
 		return true
@@ -35,11 +43,33 @@ func (s *observed) isWithoutPod() bool {
 	return s.hasTurn
 }
 
-// isCreateLate reports whether the node has waited for the creation of its pod for a deadline.
+// lackedPodBefore reports whether a working node has been without a pod since before the attempt. If that lasts, the node is sick.
+func (s *observed) lackedPodBefore() bool {
+	r := &s.attempt.Record
+	switch {
+	case len(s.Pods) > 0, s.terms.Exempt:
+		return false
+	case !s.works(), !s.canGetPod(): // no create is due
+		return false
+	}
+	return r.awaitedBefore(s.Name)
+}
+
+// awaitedBefore reports whether Record.Awaited lists a node with a time before the attempt.
+func (r *Record) awaitedBefore(node string) bool {
+	since, listed := r.Awaited[node]
+	return listed && since.Before(r.Started)
+}
+
+// isCreateLate reports whether the node has waited too long for the creation of its pod.
 func (s *observed) isCreateLate() bool {
 	since, awaited := s.attempt.Record.Awaited[s.Name]
 	switch {
-	case !awaited, s.gotPodSince(since), !s.expectsPod():
+	case !awaited, s.gotPodSince(since):
+		return false
+	case s.lackedPodBefore(): // an ordinary replacement has appeared by then
+		return s.hasCome(s.attempt.Record.Started.Add(min(pulls.Grace, s.deadline())))
+	case !s.expectsPod():
 		return false
 	case s.outdated != nil && s.attempt.Rules.Method != Method{}: // records of older programs also list nodes that wait for a pull pod
 		return false
@@ -58,4 +88,43 @@ func (s *observed) gotPodSince(since time.Time) bool {
 		}
 		return s.attempt.Record.KeepStable && !p.Terminating // the node got the stable template instead
 	})
+}
+
+// Await returns the record with the nodes that wait for the creation of an updated pod. A missing pod has no timestamp, so the
+// record stores when the wait began. Callers pass the nodes on which their plan starts the update with a create.
+// in.Attempt must not be nil.
+//
+// Almost all pods appear at once. To save writes, an empty list gets new nodes at most once in a deadline.
+//
+// Deprecated: Only package daemonset needs it. Use daemonset.Compute, whose plan contains the next record.
+func (t *Totals) Await(in *Input, r Record, starting []string) Record {
+	limit, last := in.Attempt.Rules.MaxFailed, r
+	r.Awaited = nil
+	if len(t.withoutPod.reasons)+len(starting) == 0 {
+		return r
+	}
+	follows := limit != nil && in.Attempt.replacesPods()
+	r.Awaited = map[string]time.Time{}
+	followed := 0 // the listed nodes that have lost their pod during the attempt
+	for _, name := range slices.Sorted(maps.Keys(last.Awaited)) {
+		_, waits := t.withoutPod.reasons[name]
+		switch {
+		case waits && last.awaitedBefore(name):
+			r.Awaited[name] = last.Awaited[name]
+		case follows && (waits || slices.Contains(starting, name)):
+			r.Awaited[name] = last.Awaited[name]
+			followed++
+		}
+	}
+	if !follows || followed == 0 && in.Now.Before(r.LastAwaited.Add(limit.Deadline)) {
+		return r
+	}
+	now := recordTime(in.Now)
+	for _, name := range slices.Concat(t.withoutPod.sorted(), starting) {
+		if _, listed := r.Awaited[name]; !listed && followed < limit.Pods && len(r.Awaited) < maxAwaited {
+			r.Awaited[name], r.LastAwaited = now, now
+			followed++
+		}
+	}
+	return r
 }

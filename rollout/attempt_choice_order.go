@@ -22,6 +22,7 @@ const (
 	sickNode                            // a failure there is excused, so it cannot show that the release is bad
 	unlistedSickNode                    // Record.Sick is full, so a failure there would count against a good release
 	newNode                             // it joined after the stage opened, has tested no upgrade, and can soon be removed again
+	deletedNode                         // it is being deleted, and will probably end before its bake does
 	numClasses
 )
 
@@ -33,11 +34,11 @@ func (a *advance) canaryOrder() classOrder {
 	switch {
 	case a.budgetIsFull() && a.attempt.Rules.Tolerate == nil:
 		// Sick nodes use the budget, so no working node could update. The release must heal them first, to free the budget.
-		return classOrder{startedNode, sickNode, unlistedSickNode, unreadyNode, brokenNode, ordinaryNode, lastFailureNode, newNode}
+		return classOrder{startedNode, sickNode, unlistedSickNode, unreadyNode, brokenNode, ordinaryNode, lastFailureNode, newNode, deletedNode}
 	case a.avoidsBrokenNodes():
-		return classOrder{startedNode, ordinaryNode, brokenNode, unreadyNode, lastFailureNode, sickNode, unlistedSickNode, newNode}
+		return classOrder{startedNode, ordinaryNode, brokenNode, unreadyNode, lastFailureNode, sickNode, unlistedSickNode, newNode, deletedNode}
 	}
-	return classOrder{startedNode, brokenNode, ordinaryNode, unreadyNode, lastFailureNode, sickNode, unlistedSickNode, newNode}
+	return classOrder{startedNode, brokenNode, ordinaryNode, unreadyNode, lastFailureNode, sickNode, unlistedSickNode, newNode, deletedNode}
 }
 
 // avoidsBrokenNodes reports whether working nodes come before broken ones. If the node itself makes each new pod crash,
@@ -65,9 +66,11 @@ func (a *advance) placesOf(o *classOrder, n *policyResult) (places [numClasses]u
 		class   canaryClass
 		matches bool
 	}{
+		{deletedNode, n.merits.isBeingDeleted},
 		{newNode, n.merits.isNew},
 		{startedNode, n.merits.started},
 		{startedNode, n.isIn(unavailableSuspects) && a.budgetIsFull()}, // no working node can update before it
+		{startedNode, n.isIn(flappingSpares)},                          // the same
 		{sickNode, n.entries[inSick] == stays},
 		{unlistedSickNode, n.entries[inSick] == joins},
 		{lastFailureNode, n.merits.failedBefore && !getsHotfixFirst},
@@ -116,6 +119,7 @@ func (a *advance) best(matches func(candidacy) bool) map[Digest][]*policyResult 
 
 // merits are the facts about a node that only the order of canaries needs.
 type merits struct {
+	isBeingDeleted    bool
 	isNew             bool
 	started           bool
 	failedBefore      bool
@@ -127,7 +131,7 @@ func (s *weighed) merits() merits {
 	if !s.stage.chooses() {
 		return merits{}
 	}
-	m := merits{isNew: s.joinedInStage(), started: s.hasStarted(), failedBefore: s.failedBefore()}
+	m := merits{isBeingDeleted: s.isBeingDeleted(), isNew: s.joinedInStage(), started: s.hasStarted(), failedBefore: s.failedBefore()}
 	if s.outdated == nil {
 		return m
 	}

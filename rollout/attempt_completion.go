@@ -42,7 +42,7 @@ func (s *weighed) isWorthNaming() bool {
 	if !s.exists() {
 		return false
 	}
-	return s.isCounted() || s.evidence.isExcuse() || s.isSickAndWaits()
+	return s.isCounted() || s.skipped == NodeRemoved || s.evidence.isExcuse() || s.isSickAndWaits()
 }
 
 // part says whether a node takes part in the update.
@@ -72,7 +72,7 @@ func (s *weighed) findPart() part {
 // isExempt reports whether the policy or Rules.Tolerate frees the node from the budget.
 func (s *weighed) isExempt() bool {
 	switch {
-	case s.terms.Exempt:
+	case s.terms.Exempt, s.ended:
 		return true
 	case s.held: // its gate can have drained the node
 		return false
@@ -89,6 +89,8 @@ func (s *observed) whySkipped() Reason {
 		return ""
 	case !s.exists(), !s.Eligible && len(s.Pods) == 0: // there is nothing to skip
 		return ""
+	case s.ended:
+		return NodeRemoved
 	case rules.SkipIneligible && !s.Eligible:
 		return Misscheduled
 	case s.held: // a gate can restart the node
@@ -104,7 +106,7 @@ func (s *observed) whySkipped() Reason {
 // isCounted reports whether the node counts for the majority that makes a revision stable.
 func (s *observed) isCounted() bool {
 	switch {
-	case !s.exists() || s.Role == OnlyStable:
+	case !s.exists() || s.ended || s.Role == OnlyStable:
 		return false
 	case s.Eligible || len(s.Pods) > 0:
 		return true
@@ -177,6 +179,8 @@ func (s *weighed) whyLeftOut() Reason {
 		return Sick
 	case s.part != noPart:
 		return s.comesOrGoes()
+	case s.ended:
+		return NodeRemoved
 	case s.isDown():
 		return NodeDown
 	case s.terms.Exempt:

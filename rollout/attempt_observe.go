@@ -38,6 +38,7 @@ type observed struct {
 	// These fields say what is wrong. A node can have several problems.
 	oldPod    *podTimeline // of the outdated pod
 	newPod    *podTimeline // of the updated pod
+	ended     bool         // see isEndedByDeletion
 	oldBroken bool         // see hasBrokenOldPod
 	newBroken bool         // see hasBrokenNewPod
 	sick      bool         // the daemon was broken on the node before the update touched it
@@ -70,12 +71,14 @@ func (s *observed) observe(in *Input, n *Node, terms *Terms) {
 	s.held = s.hasGateLabel()
 	s.requested = s.held && s.outdated != nil && a.IsRequested(s.outdated.Object)
 
+	s.oldPod = s.timelineOf(s.outdated, asOld)
+	s.newPod = s.timelineOf(s.updated, asNew)
+	s.ended = s.isEndedByDeletion()
+
 	s.hasTurn = s.stagesAllow() && !s.lostPodUnrecorded()
 	s.reached = s.isReached()
 	s.succeeded = s.hasSucceeded()
 
-	s.oldPod = s.timelineOf(s.outdated, asOld)
-	s.newPod = s.timelineOf(s.updated, asNew)
 	s.oldBroken = s.hasBrokenOldPod()
 	s.newBroken = s.hasBrokenNewPod()
 	s.sick = s.isSick()
@@ -140,6 +143,8 @@ func (s *observed) isReached() bool {
 	case s.terms.Exempt: // the user has left out the node, so its problems must not stop the update
 		return false
 	case s.downBefore(): // a node in maintenance must not block or reject the release
+		return false
+	case s.ended: // it counts as removed
 		return false
 	case s.waitsToBeAdded(): // the node has no pod on purpose
 		return false

@@ -30,6 +30,8 @@ func (s *observed) findLoss() loss {
 		return loss{}
 	case s.downBefore(): // an outage before the attempt has nothing to excuse
 		return loss{}
+	case s.ended: // the cause is known, so the node must not excuse another one
+		return loss{}
 	case s.sharesOutage(): // the record has this outage already
 		return loss{}
 	case len(s.Pods) == 0, s.ageAtOutage() < 0:

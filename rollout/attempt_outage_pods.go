@@ -99,13 +99,24 @@ func (s *weighed) podSharesOutage() bool {
 	return s.hasOutageSymptoms(s.updated, s.newPod)
 }
 
-// outlastsOutage reports whether an outage still excuses an updated pod that has not been ready once in two deadlines. The
-// release gets no blame, but the user must know: old pods that never recover would hide a crashing canary for ever.
+// outlastsOutage reports whether an outage excuses an updated pod that has not worked for two deadlines. The release gets no
+// blame, but the user must know: it can have broken the old pods too, and they would hide that for ever.
 func (s *weighed) outlastsOutage() bool {
-	if !s.podSharesOutage() || s.updated.ready() || wasEverReady(s.updated.Object) {
+	if !s.podSharesOutage() {
 		return false
 	}
-	return !s.isWithinDeadline(UpdatedAt(s.updated.Object).Add(s.deadline()))
+	pod, since := s.updated.Object, s.attempt.Record.Disturbed
+	switch {
+	case !s.updated.ready() && !wasEverReady(pod): // also between two outages
+		since = UpdatedAt(pod)
+	case since.IsZero(): // the outage is over, and the pod has a new deadline
+		return false
+	}
+	limit := since.Add(s.deadline()).Add(s.deadline())
+	if s.updated.ready() { // a pod can be ready between two crashes, and the phase must not change with each of them
+		return ReadyChanged(pod).After(limit)
+	}
+	return s.hasCome(limit)
 }
 
 // podOutageIsRecent reports whether old pods witness an outage, or did so less than a deadline ago.
@@ -151,7 +162,7 @@ func (s *weighed) hasFreshCrash() bool {
 	pod := s.updated.Object
 	firstChange, changedBefore := s.firstFlap()
 	switch restarts := restartsOf(pod); {
-	case changedBefore && ReadyChanged(pod).Sub(firstChange) > outageSpread: // the old pods have had their time
+	case changedBefore && s.waitsForAvailablePod() && ReadyChanged(pod).Sub(firstChange) > outageSpread: // the old pods have had their time
 		return false
 	case restarts == 0: // the pod fails in another way
 		return false

@@ -77,12 +77,12 @@ type Record struct {
 	Suspects  []Digest             `json:"suspects,omitempty"`  // nodes that a release or an undo can have broken, until they work or turn out to be the cause
 	Tolerated []Digest             `json:"tolerated,omitempty"` // failing nodes within Rules.Tolerate, including removed nodes
 	Outages   []time.Time          `json:"outages,omitempty"`   // when many nodes went down together
-	Unsteady  map[Digest]time.Time `json:"unsteady,omitempty"`  // when a pod became ready again, until it is available and has baked
+	Unsteady  map[Digest]time.Time `json:"unsteady,omitempty"`  // when a pod became ready again or blocked the update, until it works steadily
 
 	Disturbed time.Time `json:"disturbed,omitzero"` // since when many old pods fail; the update waits meanwhile
 	Recovered time.Time `json:"recovered,omitzero"` // when that last ended
 
-	Awaited     map[string]time.Time `json:"awaited,omitempty"`    // since when some nodes have waited for a create; see Totals.Await
+	Awaited     map[string]time.Time `json:"awaited,omitempty"`    // since when some nodes have waited for a create; a time before Started means that the pod was missing already
 	LastAwaited time.Time            `json:"lastAwaited,omitzero"` // when Awaited or PullWaits last got a node
 	PullWaits   map[string]PullWait  `json:"pullWaits,omitempty"`  // at most 100 nodes
 	SkipPulls   bool                 `json:"skipPulls,omitempty"`  // an undo creates no more pull pods, because one did not appear

@@ -7,7 +7,10 @@ import "slices"
 // isSick reports whether the daemon was broken on the node before the update touched it. The record must remember that, because the
 // update replaces the pod that shows it.
 func (s *observed) isSick() bool {
-	if s.showsSickness() {
+	switch {
+	case s.ended: // the node counts as removed, although the record lists it as sick
+		return false
+	case s.showsSickness():
 		return true
 	}
 	// A node becomes sick only with a failing pod, but stays sick with an explained one. Otherwise a reboot would heal it between
@@ -26,9 +29,11 @@ func (s *observed) showsSickness() bool {
 	case !s.works(): // no pod works on a node that is down, so that alone shows nothing
 		return s.stablePodKeepsNodeDown()
 	case s.updated != nil: // in an undo, or with a first policy, an old pod has the current revision
-		return !s.newPod.staysFine() && s.hasPodFromBeforeAttempt() && s.isAtLeast(s.timelineOf(s.updated, asOld), podFailing)
+		return !s.newPod.staysFine() && s.hasPodFromBeforeAttempt() && (s.isAtLeast(s.timelineOf(s.updated, asOld), podFailing) || s.flaps())
 	case s.outdated != nil:
 		return s.oldPodShowsSickness()
+	case s.lackedPodBefore():
+		return s.isCreateLate()
 	}
 	// A pod that does not terminate keeps any new pod away. If the attempt has deleted it, the node is overdue instead.
 	return slices.ContainsFunc(s.Pods, func(p Pod) bool { return p.deletedAt().Before(r.Started) && s.terminatesTooLong(p) })
@@ -66,7 +71,7 @@ func (s *observed) hasTrustedHash(p *Pod) bool {
 func (s *observed) isHealed() bool {
 	switch {
 	case s.updated == nil:
-		return s.works() && s.outdated.available() && !s.isAtLeast(s.oldPod, podExplained)
+		return s.works() && s.outdated.available() && !s.isAtLeast(s.oldPod, podExplained) && !s.flapsLately()
 	case !s.attempt.isStable(): // the updated pod can fail as late as the old one did, and must not reject the release then
 		return false
 	case !s.succeeded:

@@ -48,7 +48,8 @@ const (
 	Tolerated Reason = "Tolerated"
 	// NodeNew means that the node has joined within the last deadline, and its pod is not available yet.
 	NodeNew Reason = "NodeNew"
-	// NodeRemoved means that the node no longer exists, but its pod does.
+	// NodeRemoved means that the node no longer exists, but its pod does. A node that is being deleted has this reason too,
+	// once it has stopped working.
 	NodeRemoved Reason = "NodeRemoved"
 	// Exempt means that the function Policy.Node leaves out the node, and gives no reason.
 	Exempt Reason = "Exempt"

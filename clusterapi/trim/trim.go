@@ -46,7 +46,7 @@ func Object(obj any) (any, error) {
 
 func trimNode(node *corev1.Node) *corev1.Node {
 	trimmed := &corev1.Node{TypeMeta: node.TypeMeta, ObjectMeta: minimalMeta(&node.ObjectMeta)}
-	trimmed.CreationTimestamp, trimmed.Labels = node.CreationTimestamp, node.Labels
+	trimmed.CreationTimestamp, trimmed.DeletionTimestamp, trimmed.Labels = node.CreationTimestamp, node.DeletionTimestamp, node.Labels
 	trimmed.Spec.Taints, trimmed.Spec.Unschedulable = node.Spec.Taints, node.Spec.Unschedulable
 	trimmed.Status.Conditions, trimmed.Status.NodeInfo.KubeletVersion = nodeConditions(node), node.Status.NodeInfo.KubeletVersion
 	trimmed.Status.DeclaredFeatures = node.Status.DeclaredFeatures // with only the kubelet version, the node would seem to have none

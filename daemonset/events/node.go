@@ -30,8 +30,8 @@ func AffectsPlacement(prev, cur *corev1.Node) bool {
 }
 
 // AffectsNode reports whether a node event can affect a DaemonSet. This is the case if [AffectsPlacement] returns true. With
-// Options.Policy or Options.Steer, it is also the case if the node is deleted, if its annotations or its cordon change,
-// or if an outage begins, changes or ends.
+// Options.Policy or Options.Steer, it is also the case if the deletion of the node begins or ends, if its annotations or its cordon
+// change, or if an outage begins, changes or ends.
 func (x *DaemonSetIndex) AffectsNode(prev, cur *corev1.Node) bool {
 	return AffectsPlacement(prev, cur) || (x.options.Policy != nil || x.options.Steer) && affectsRollouts(prev, cur)
 }
@@ -41,6 +41,9 @@ func affectsRollouts(prev, cur *corev1.Node) bool {
 		return prev != cur
 	}
 	if prev.Spec.Unschedulable != cur.Spec.Unschedulable || !maps.Equal(prev.Annotations, cur.Annotations) { // a policy can wait for them
+		return true
+	}
+	if !prev.DeletionTimestamp.Equal(cur.DeletionTimestamp) {
 		return true
 	}
 	a, b := cmp.Or(kube.ReadyCondition(prev), &corev1.NodeCondition{}), cmp.Or(kube.ReadyCondition(cur), &corev1.NodeCondition{})

@@ -81,11 +81,13 @@ func (s *Situation) helpFormat(reason rollout.Reason) string {
 	case rollout.NodeLost:
 		return "These nodes went down after the update had reached them: %s. Repair those that are not being removed. "
 	case rollout.CauseUnclear:
-		return "These nodes went down in an outage, or their pods fail together with old pods: %s. The update waits for them. "
+		return "These nodes went down in an outage, or their pods fail together with old pods: %s. The update waits for them, so repair the cause. "
 	case rollout.PullFailed:
 		return "These nodes do not get the new images, so their old pods stay: %s. "
 	case rollout.StuckTerminating:
 		return "The old pod does not terminate on these nodes: %s. Check its finalizers and the kubelet. "
+	case rollout.PodNotCreated:
+		return "These nodes get no pod: %s. The events of the DaemonSet say why the create fails. "
 	case rollout.Flapping:
 		return "These nodes or their updated pods lose their readiness again and again: %s. Check the probes and events of the pods. "
 	default:

@@ -27,6 +27,9 @@ const (
 	medium = 12 * time.Minute // longer than two deadlines
 )
 
+// quickZone is a mishap in a cluster without minReadySeconds, where one node follows the other within seconds.
+const quickZone = "quick-zone"
+
 var mishaps = []mishap{
 	{"full-disk", long, true, obstruct(obstacles{pullError: noSpace})},
 	{"disk-pressure", long, true, obstruct(obstacles{pressure: true})},
@@ -38,9 +41,15 @@ var mishaps = []mishap{
 	{"reboot", 3 * time.Minute, true, func(n *node) func() { n.loseContact(); return n.boot }},
 	{"removal", time.Minute, true, func(n *node) func() { n.remove(); return n.addSuccessor }},
 	{"zone", medium, true, (*node).loseZone},
+	{"spread-zone", medium, true, (*node).loseSpreadZone},
+	{quickZone, medium, true, (*node).loseSpreadZone},
 	{"deleted-pod", step, true, (*node).deletePod},
+	{"refused-create", long, true, (*node).refuseCreates},
+	{"slow-removal", medium, true, (*node).deleteSlowly},
 
 	{"backend", medium, false, onAll((*node).loseBackend)},
+	{"shared-config", long, false, onAll((*node).spoilSharedConfig)},
+	{"flapping", long, false, (*node).flapInTurn},
 	{"backend-blip", 2 * time.Minute, false, onAll((*node).restartTwice)},
 	{"backend-probe", medium, false, onAll((*node).failProbe)},
 	{"registry", 4 * time.Minute, false, onAll(obstruct(obstacles{pullError: registryDown}))},
@@ -121,8 +130,12 @@ func (n *node) loseRuntimeUnnoticed() func() {
 // loseZone cuts off a third of the nodes, which update one after the other. The containers continue to run.
 func (n *node) loseZone() func() {
 	ordered := n.inOrder()
-	zoneOf := func(other *node) int { return slices.Index(ordered, other) * zones / len(ordered) }
-	zone := slices.DeleteFunc(slices.Clone(ordered), func(other *node) bool { return zoneOf(other) != zoneOf(n) })
+	return n.cutOff(func(other *node) int { return slices.Index(ordered, other) * zones / len(ordered) })
+}
+
+// cutOff interrupts the network of the zone of the node.
+func (n *node) cutOff(zoneOf func(*node) int) func() {
+	zone := slices.DeleteFunc(n.inOrder(), func(other *node) bool { return zoneOf(other) != zoneOf(n) })
 	return onEach(zone, func(n *node) func() {
 		n.after(n.dice.between(0, 20*time.Second), func() { n.loseContact() })
 		return n.reconnect
@@ -137,9 +150,11 @@ func (n *node) deletePod() func() {
 }
 
 // loseBackend lets every version crash in a loop.
-func (n *node) loseBackend() func() {
+func (n *node) loseBackend() func() { return n.crashAllVersions(medium) }
+
+func (n *node) crashAllVersions(length time.Duration) func() {
 	n.after(n.dice.between(0, 30*time.Second), func() {
-		n.roughUntil = n.now + medium
+		n.roughUntil = n.now + length
 		n.crash()
 	})
 	return func() { n.roughUntil = 0 }

@@ -44,12 +44,13 @@ type node struct {
 	daemon           *daemon          // nil without a pod
 	obstacles
 
-	sick, latent bool          // see profile
-	full         bool          // on such a node, pods stay Pending instead of crashing
-	roughUntil   time.Duration // the daemon crashes until then, because something that it needs is late after a boot
-	failsProbe   bool          // the daemon runs, but is not ready
-	unlucky      bool          // see fewNodes
-	harmed       bool
+	sick, latent  bool          // see profile
+	full          bool          // on such a node, pods stay Pending instead of crashing
+	roughUntil    time.Duration // the daemon crashes until then, because something that it needs is late after a boot
+	failsProbe    bool          // the daemon runs, but is not ready
+	oldFailsProbe bool          // the same, with the old image only
+	unlucky       bool          // see fewNodes
+	harmed        bool
 }
 
 // addNode creates a node with a random name, so that the order of the names says nothing about pools and zones.
@@ -113,7 +114,7 @@ func (n *node) daemonOutcome() fake.Outcome {
 	case d == nil:
 	case d.blocked, d.hindered:
 		return fake.NeverStarts
-	case d.crashed, n.failsProbe, n.hasProbe && n.crashesAtOnce():
+	case d.crashed, n.failsProbe, n.oldFailsProbe && d.image == oldImage, n.hasProbe && n.crashesAtOnce():
 		return fake.NeverReady
 	}
 	return fake.Runs

@@ -1,6 +1,7 @@
 package errorrates_test
 
 import (
+	"errors"
 	"strings"
 
 	"github.com/stretchr/testify/require"
@@ -18,11 +19,12 @@ import (
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
 
-// rule says how the DaemonSet updates. It always has minReadySeconds 60.
+// rule says how the DaemonSet updates. It has minReadySeconds 60, unless it is quick.
 type rule struct {
 	name     string
 	policy   string // empty means an update as in Kubernetes
 	steered  bool
+	quick    bool // minReadySeconds is 0, as by default
 	oneByOne bool // maxUnavailable is 1, as by default; otherwise 10%
 }
 
@@ -60,6 +62,9 @@ func (t *trial) newDaemonSet() *appsv1.DaemonSet {
 	if t.rule.oneByOne {
 		ds.Spec.UpdateStrategy.RollingUpdate.MaxUnavailable = ptr.To(intstr.FromInt32(1))
 	}
+	if t.rule.quick {
+		ds.Spec.MinReadySeconds = 0
+	}
 	if t.toleratesAll {
 		ds.Spec.Template.Spec.Tolerations = []corev1.Toleration{{Operator: corev1.TolerationOpExists}}
 	}
@@ -75,6 +80,7 @@ func (t *trial) newDaemonSet() *appsv1.DaemonSet {
 // programs contains the Drivers of a trial. They share a client, because no cache is stale.
 type programs struct {
 	client   *fake.Client
+	refusal  error // the only error that a sync may have; usually nil
 	runners  []*clusterapi.Runner
 	handlers []fake.Handlers // the first ones belong to the trial, and one follows for each runner
 }
@@ -128,7 +134,9 @@ func (t *trial) newDriver(c clusterapi.Config) *clusterapi.Driver {
 
 func (t *trial) start(driver *clusterapi.Driver, syncer clusterapi.Syncer) {
 	runner, err := clusterapi.NewRunner(syncer, clusterapi.RunnerOptions{Now: t.cluster.Now, OnSync: func(r clusterapi.SyncRecord) {
-		require.NoError(t.tb, r.Err, "seed %d", t.seed)
+		if t.refusal == nil || !errors.Is(r.Err, t.refusal) {
+			require.NoError(t.tb, r.Err, "seed %d", t.seed)
+		}
 		t.deliver()
 	}})
 	require.NoError(t.tb, err)

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
 
@@ -84,6 +85,7 @@ type scene struct {
 	isOver       bool // the mishap has ended
 	wasRolledOut bool
 	wasStable    bool
+	silence      silence
 }
 
 // play returns one of the outcomes, and the number of harmed nodes.
@@ -100,6 +102,7 @@ func (c cell) play(tb testing.TB, trace bool) (outcome string, harmed int) {
 	if c.release == crashingRelease {
 		setup.release = crash
 	}
+	setup.rule.quick = c.mishap.name == quickZone
 	setup.release.isWrong = c.release == wrongRelease
 	// The seed gives a template with or without a readiness probe, and with or without a toleration for all taints.
 	s := &scene{trial: setup.prepare(tb, uint64(len(c.mishap.name)+len(c.moment)+c.size)%4), cell: c}
@@ -110,6 +113,7 @@ func (c cell) play(tb testing.TB, trace bool) (outcome string, harmed int) {
 		s.playReleaseFirst()
 	}
 	outcome = s.judge()
+	assert.Empty(tb, s.silence.fault, "%s waits in silence", c)
 	return outcome, s.harm
 }
 
@@ -190,6 +194,7 @@ func (s *scene) wait(limit time.Duration, done func() bool) bool {
 			return false
 		}
 		s.wasRolledOut = s.wasRolledOut || s.reportsEnd() && s.now > s.released && s.runs(newImage)
+		s.checkSilence()
 		if s.isOver && s.phase() == "AwaitingApproval" {
 			_ = s.command(func(snapshot daemonset.Snapshot) (control.Change, error) { return control.Approve(snapshot, "") })
 		}

@@ -45,7 +45,11 @@ func thinned(table []cell) (kept []cell) {
 
 func (c cell) inEachCluster() (all []cell) {
 	needed := map[string]int{atApproval: 2, middleBatch: 3, lastBatch: 2, elsewhere: 2}
-	for _, c.size = range []int{1, 2, 3, 10, 60} {
+	sizes := []int{1, 2, 3, 10, 60}
+	if strings.HasSuffix(c.mishap.name, "-zone") { // up to three nodes, these mishaps are the same as "zone"
+		sizes = []int{6, 10, 60}
+	}
+	for _, c.size = range sizes {
 		if c.mishap.local == (c.place == everywhere) || c.size < max(needed[c.moment], needed[c.place]) {
 			continue
 		}
@@ -81,7 +85,7 @@ func (c cell) matches(line string) bool {
 }
 
 // TestMishaps has no noise. It crosses releases with single mishaps, places, moments and clusters, and allows only the cells in
-// testdata/look-alikes.txt to be wrong. No cell may be worse than in testdata/mishaps.txt.
+// testdata/look-alikes.txt to be wrong. No cell may be worse than in testdata/mishaps.txt, or wait in silence.
 //
 // It plays the whole table with DAEMONPLAN_ALL_SEEDS, a fifth with DAEMONPLAN_MORE_SEEDS, and otherwise every 25th cell of that fifth.
 // DAEMONPLAN_CELLS selects cells as a line of look-alikes.txt does, or one by its name. A single cell logs all that happens:

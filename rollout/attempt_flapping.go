@@ -1,0 +1,155 @@
+package rollout
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/daemonplan/daemonplan/internal/kube"
+)
+
+// A pod that loses its readiness again and again is never broken for a deadline, but can keep an update waiting for ever. Either it
+// never becomes available, or several such pods take turns in using the budget. This file finds these pods.
+
+// noteUnsteady updates Record.Unsteady. A pod shows only its last change, so the record must remember an earlier one.
+func (a *advance) noteUnsteady() {
+	r, blocked := &a.next, a.unsteadyPodsBlockUpdate()
+	joining, staying := a.withEntry(inUnsteady, joins), a.countEntries(inUnsteady, stays)
+	if blocked {
+		staying += a.countEntries(inUnsteady, leaves)
+	}
+	if len(joining) == 0 && blocked {
+		joining = a.withEntry(inUnsteady, mayJoin)
+	}
+	if grows := len(joining) > 0 && len(r.Unsteady) < maxUnsteady; !grows && staying == len(r.Unsteady) {
+		return
+	}
+	kept := digestsOf(a.with(func(n *answers) bool {
+		return n.entries[inUnsteady] == stays || blocked && n.entries[inUnsteady] == leaves
+	}))
+	next := map[Digest]time.Time{}
+	for _, n := range firstByName(joining, maxUnsteady-len(kept)) {
+		next[DigestOf(n.name)] = recordTime(a.in.Now)
+	}
+	for _, d := range kept {
+		next[d] = r.Unsteady[d]
+	}
+	if !maps.EqualFunc(next, r.Unsteady, time.Time.Equal) {
+		r.Unsteady = next
+	}
+}
+
+// unsteadyPodsBlockUpdate reports whether the next nodes wait for a budget, and pods that had worked use it instead of the update.
+func (a *advance) unsteadyPodsBlockUpdate() bool {
+	if a.nodes.count(unsteadyPods) == 0 || a.nodes.count(nodesAwaitingResult) > 0 {
+		return false
+	}
+	a.Select(a.in)
+	return a.selected == 0 && slices.Contains([]Reason{BudgetExhausted, TooManyUnavailable, GroupLimitReached}, a.firstWait())
+}
+
+// unsteadyEntry lists a node whose pod has become ready again. While unsteady pods block the update, each of them joins, and none leaves.
+func (s *weighed) unsteadyEntry() entry {
+	switch _, listed := s.firstFlap(); {
+	case listed:
+		return staysIf(s.waitsForAvailablePod() || (s.sick || s.isUntouched()) && s.flapsLately())
+	case s.becameReadyAgain():
+		return joins
+	case s.hasUnsteadyPod():
+		return mayJoin
+	}
+	return absent
+}
+
+// hasUnsteadyPod reports whether a pod that had worked is unavailable on a working node, and no other rule deals with that yet.
+func (s *weighed) hasUnsteadyPod() bool {
+	switch p := s.newestPod(); {
+	case p == nil || p.available() || !s.works() || s.isExempt():
+		return false
+	case s.updated == nil:
+		return !s.sick && !s.oldBroken && (p.ready() || wasEverReady(p.Object))
+	case s.newBroken:
+		return false
+	}
+	return s.lastChange().Sub(UpdatedAt(s.updated.Object)) > s.deadline() // otherwise this is an ordinary start
+}
+
+// flaps reports whether the readiness of the node or its pod has changed again, a deadline after Record.Unsteady noted it.
+func (s *observed) flaps() bool {
+	since, listed := s.firstFlap()
+	return listed && s.lastChange().After(since.Add(s.deadline()))
+}
+
+// oldPodFlaps reports whether an untouched pod flaps, and is not ready now. It counts as failing, because it would block the update for ever.
+func (s *observed) oldPodFlaps() bool {
+	return s.isUntouched() && s.outdated.Health == NotReady && s.flaps()
+}
+
+// flapsLately reports whether a pod flaps, and has yet to stay ready for a deadline.
+func (s *observed) flapsLately() bool { return s.flaps() && s.isWithinDeadline(s.lastChange()) }
+
+// newestPod returns the updated pod, or else the outdated one. The result can be nil.
+func (s *observed) newestPod() *Pod { return cmp.Or(s.updated, s.outdated) }
+
+// lastChange returns when the readiness of the node or of its newest pod last changed.
+func (s *observed) lastChange() time.Time {
+	return kube.Later(ReadyChanged(s.newestPod().Object), s.readyChanged())
+}
+
+// waitsForAvailablePod reports whether the newest pod must still become available, or bake in the open stage.
+func (s *observed) waitsForAvailablePod() bool {
+	if s.updated == nil {
+		return s.worksUntouched() && !s.outdated.available()
+	}
+	return s.bakes() || !s.works() || !s.updated.available()
+}
+
+// bakes reports whether the node belongs to the open stage, and its bake time has not ended.
+func (s *observed) bakes() bool {
+	endsByItself := !s.terms.Until.IsZero()
+	return s.terms.Pending && endsByItself && s.isInOpenStage()
+}
+
+// firstFlap returns the time of the node in Record.Unsteady. It returns false if there is none, or if it no longer applies.
+func (s *observed) firstFlap() (time.Time, bool) {
+	r := &s.attempt.Record
+	if len(r.Unsteady) == 0 { // the usual case needs no lookup
+		return time.Time{}, false
+	}
+	switch since, listed := r.Unsteady[s.digest]; {
+	case !listed, s.newestPod() == nil, s.isUntouched() && !s.works():
+		return time.Time{}, false
+	case since.Before(r.Recovered): // an outage explains the changes so far
+		return time.Time{}, false
+	case UpdatedAt(s.newestPod().Object).After(since): // the time belongs to an earlier pod
+		return time.Time{}, false
+	case s.updated != nil && UpdatedAt(s.updated.Object).Equal(since): // one plan has noted the outdated pod and replaced it
+		return time.Time{}, false
+	default:
+		return since, true
+	}
+}
+
+// watchedDeadlines is the age, in deadlines, until which a pod of a trusted revision is watched for flapping. A restart long
+// after the update then needs no write of the record.
+const watchedDeadlines = 3
+
+// becameReadyAgain reports whether the node or its updated pod has become ready again, while the update waits for that pod.
+func (s *weighed) becameReadyAgain() bool {
+	switch {
+	case s.part != reachedPart || s.evidence.isExcuse():
+		return false
+	case !s.worksWithNewPod() || !s.waitsForAvailablePod():
+		return false
+	}
+	readyAgain := s.readyChanged()
+	if s.updated.ready() {
+		readyAgain = s.lastChange()
+	}
+	age := readyAgain.Sub(UpdatedAt(s.updated.Object))
+	if age <= s.deadline() { // an ordinary start
+		return false
+	}
+	return s.onTrial || age/watchedDeadlines < s.deadline() // the division prevents an overflow
+}
