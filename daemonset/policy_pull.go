@@ -115,7 +115,7 @@ func (a *attempt) waitsForPull(n *node, pod *rollout.Pod) bool {
 	case pod.Health == rollout.NotReady: // the pod has nothing to lose
 		return false
 	case !a.undoes(): // the old pod still works, so waiting costs nothing
-		return true
+		return !a.skipsPullOn(n)
 	// An undo does not wait for a pull pod that is rejected, refused or overdue, because the bad release would keep running.
 	case state == rollout.PullRejected:
 		return !a.undoesOn(n) // a node without that release keeps its pod, because the kubelet can reject the new one too
@@ -125,6 +125,13 @@ func (a *attempt) waitsForPull(n *node, pod *rollout.Pod) bool {
 		return a.now.Before(pull.CreationTimestamp.Add(a.deadline()))
 	}
 	return true // the pull is done
+}
+
+// skipsPullOn reports whether a node updates without a pull, because it has no room for a pull pod and the release works elsewhere.
+func (a *attempt) skipsPullOn(n *node) bool {
+	r := &a.state.Record
+	worksElsewhere := r.Passed > 0 || r.Promoted
+	return worksElsewhere && !a.undoes() && pulls.LacksOnlyRoom(n.obj, r.PullWaits[n.name].Rejection)
 }
 
 func (a *attempt) deadline() time.Duration {

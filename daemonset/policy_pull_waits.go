@@ -10,6 +10,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset/internal/advice"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
+	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/internal/pulls"
 	"github.com/daemonplan/daemonplan/rollout"
 )
@@ -73,6 +74,14 @@ func (a *attempt) stillLacksPull(plan *Plan, name string) bool {
 	case a.now.Before(a.state.Record.PullWaits[name].Since.Add(minPullWait)):
 		return true
 	}
+	return a.triesAgain(n)
+}
+
+// triesAgain reports whether the update comes back to a node without a pull pod, so that its entry outlasts minPullWait.
+func (a *attempt) triesAgain(n *node) bool {
+	if a.skipsPullOn(n) && slices.ContainsFunc(n.pods, func(p pod) bool { return a.state.IsRequested(p.obj) }) { // without the entry, the drained node would need a pull again
+		return true
+	}
 	switch reason, _ := a.totals.update.Wait(&n.outcome.update); reason {
 	case "": // no limit keeps the node from its next try
 		return true
@@ -81,6 +90,23 @@ func (a *attempt) stillLacksPull(plan *Plan, name string) bool {
 	default: // as in a pause, or after the stage has chosen another node
 		return false
 	}
+}
+
+// pullWaitTimer returns when the age of an entry in Record.PullWaits changes the plan, on a node without a pull pod.
+func (a *attempt) pullWaitTimer() (t timer) {
+	for name, wait := range a.state.Record.PullWaits {
+		n := a.index[name]
+		if n == nil || !n.hasOutdatedPod() || a.pullOn(n) != nil {
+			continue
+		}
+		if at := wait.Since.Add(minPullWait); at.After(a.now) && !a.triesAgain(n) { // stillLacksPull drops the entry
+			t.recheck = kube.Earlier(t.recheck, at)
+		}
+		if at := wait.Since.Add(pullCreateTimeout); at.After(a.now) && a.undoes() && wait.Rejection == "" { // see hasRefusedPull
+			t.change = kube.Earlier(t.change, at)
+		}
+	}
+	return t
 }
 
 // awaitsKubelet reports whether the kubelet has reported no container of a pull pod, so that it can still reject the pod.

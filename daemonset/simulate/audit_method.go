@@ -76,6 +76,11 @@ func (s *simulation) isEarly(v *view, change nodeChange) bool {
 	case len(change.deletes) > 0 && m.Gate != "":
 		return !v.requested || v.obj.Labels[m.Gate] != v.request()
 	default:
-		return s.prePulls() && v.count.ready && !v.down && !s.hasPulled(v.node)
+		return s.prePulls() && v.count.ready && !v.down && !s.hasPulled(v.node) && !s.attempt.excusesPull(v)
 	}
+}
+
+// excusesPull reports whether the node had no room for its pull pod, and the release has passed a stage or become stable.
+func (a *attempt) excusesPull(v *view) bool {
+	return a.Record.PullWaits[v.obj.Name].Rejection == "OutOfpods" && (a.Record.Passed > 0 || a.Record.Promoted)
 }

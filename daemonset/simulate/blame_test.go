@@ -234,6 +234,7 @@ func TestAuditGrace(t *testing.T) {
 		{30 * time.Second, "agent:v2: not found", false},
 		{2 * time.Minute, "agent:v2: not found", true},
 		{2 * time.Minute, "dial tcp: i/o timeout", false},
+		{2 * time.Minute, "dial tcp: lookup registry.example: host not found", false},
 		{6 * time.Minute, "dial tcp: i/o timeout", true},
 	} {
 		s := run(t, update(strategy{}, "maxFailed: {pods: 1, deadline: 1h}"), simulate.Options{Model: simulate.Model{StuckRate: 1}, Plan: annotated, Limit: time.Second}).Final

@@ -15,7 +15,7 @@ import (
 const MaxWaits = 100
 
 // Grace is how long the kubelet can retry a failed pull, or another error at the start of a container. After it, an updated pod
-// is broken, and a pull pod stalls the update. Errors of the registry or the network get a whole deadline instead.
+// is broken, and a pull pod stalls the update. Errors that are not about the image get a whole deadline instead.
 // The comment of package policy states the value. The judges in simulate and internal/testing/promises have their own startGrace.
 const Grace = time.Minute
 
@@ -24,6 +24,17 @@ const Retry = time.Minute
 
 // Remedy is the advice for an update that waits for a pull.
 const Remedy = "As a last resort, remove prePull and inPlace from the rollout policy; a node that cannot pull then loses its working pod."
+
+// LacksOnlyRoom reports whether a node has rejected its pull pod only because of its limit of pods. The new pod can then take the
+// place of the old one. Under pressure, the kubelet could reject the new pod too. The node can be nil.
+func LacksOnlyRoom(node *corev1.Node, rejection string) bool {
+	if rejection != "OutOfpods" || node == nil {
+		return false
+	}
+	return !slices.ContainsFunc(node.Spec.Taints, func(t corev1.Taint) bool { // the pressure can have begun after the rejection
+		return t.Key == corev1.TaintNodeDiskPressure || t.Key == corev1.TaintNodePIDPressure || t.Key == corev1.TaintNodeMemoryPressure
+	})
+}
 
 // Error is why a container of a pull pod waits. The zero value means that none has an error.
 type Error struct {
@@ -71,12 +82,13 @@ func (e Error) IsAboutImage() bool {
 	if e.Cause == "" || LacksPlatform(e.Cause) || IsNotFound(e.Cause) {
 		return true
 	}
-	return says(e.Cause, "does not exist", "no such image", "no image", "unauthorized", "authentication required", "access denied", "denied: ", "403 forbidden")
+	return says(answerIn(e.Cause), "does not exist", "no such image", "no image", "was deleted or has expired",
+		"unauthorized", "authentication required", "no basic auth credentials", "denied", "403 forbidden")
 }
 
 // IsNotFound reports whether the registry says that it lacks the image. It is false if the answer can also mean wrong credentials.
 func IsNotFound(message string) bool {
-	return says(message, "not found", "manifest unknown", "name unknown")
+	return says(answerIn(message), "not found", "manifest unknown", "name unknown")
 }
 
 // LacksPlatform reports whether an error of containerd, Docker or CRI-O says that the image is not built for the node.
@@ -90,15 +102,34 @@ func says(message string, phrases ...string) bool {
 	return slices.ContainsFunc(phrases, func(phrase string) bool { return strings.Contains(message, phrase) })
 }
 
-// BlamesRegistry reports whether a pull has failed because of the network or the registry, and not because of the image. Each
-// phrase contains a space, which the name of an image cannot.
-//
-// It is for an updated pod, whose node is without its daemon meanwhile, so an unknown cause gets no extra time. IsAboutImage is for a
-// pull pod. The old pod still runs there, so an unknown cause does not count against the release.
-func BlamesRegistry(w *corev1.ContainerStateWaiting) bool {
+// ownWords returns a message without addresses and quoted names, which can contain any word.
+func ownWords(message string) string {
+	return strings.Join(slices.DeleteFunc(strings.Fields(message), func(word string) bool {
+		return strings.ContainsAny(strings.TrimRight(word, "."), `/."`)
+	}), " ")
+}
+
+// answerIn returns what the registry has said about the image. It is empty if the request has not arrived, or was throttled.
+// Resolvers and proxies also say "not found", and some rate limits say "denied".
+func answerIn(message string) string {
+	if _, last, found := strings.Cut(message, "]): "); found { // CRI-O first lists the errors of the mirrors
+		message = last
+	}
+	answer := strings.ToLower(ownWords(message))
+	if says(answer, "dial tcp", "failed to do request", "proxyconnect", "toomanyrequests", "too many requests", "rate limit", "quota exceeded",
+		"internal server error", "bad gateway", "service unavailable", "timeout", "deadline exceeded") {
+		return ""
+	}
+	return strings.ReplaceAll(answer, "permission denied", "") // a file on the node
+}
+
+// CanRecover reports whether a container waits for a pull that can succeed soon, so that its pod gets a whole deadline.
+// That is any failed pull whose error is not about the image. A full disk is the exception, because the image can be too large.
+func CanRecover(c *corev1.ContainerStatus) bool {
+	w := c.State.Waiting
 	if w == nil || !slices.Contains([]string{"ErrImagePull", "ImagePullBackOff", "RegistryUnavailable"}, w.Reason) {
 		return false
 	}
-	return says(w.Message, "i/o timeout", "handshake timeout", "deadline exceeded", "connection reset", "connection refused", "unexpected eof",
-		"pull qps exceeded", "too many requests", "internal server error", "bad gateway", "service unavailable", "gateway time", "registry is unavailable")
+	e := Error{Reason: w.Reason, Cause: causeIn(w.Message, c.Image)}
+	return !e.IsAboutImage() && !says(e.Cause, "no space left on device")
 }

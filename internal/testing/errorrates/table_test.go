@@ -125,6 +125,9 @@ func TestLookAlikes(t *testing.T) {
 	for _, c := range table {
 		if slices.ContainsFunc(listed, c.matches) {
 			require.NotEqual(t, wrongRelease, c.release, "an abort always holds")
+			if c.mishap.name == "no-room-ever" && c.size == 1 { // docs/limits.md states this cost of prePull
+				continue
+			}
 			c.prePull = false
 			require.True(t, slices.ContainsFunc(listed, c.matches), "%s is right, but not with prePull", c)
 		}

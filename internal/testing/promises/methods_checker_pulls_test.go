@@ -12,6 +12,7 @@ import (
 type pullHistory struct {
 	firstPulls map[string]int // when each node first needed a pull pod
 	rejectedOn []string       // nodes whose kubelet has rejected a pull pod
+	fullOn     []string       // those of them that had no room for it
 	unsent     int            // how many planned pull pods were not created
 
 	wentForward bool // the attempt was an update before its revision became stable, so it is no undo
@@ -73,6 +74,11 @@ func (k *checker) skipsPull(s *site) bool {
 	return s.pull.state == rejected || s.pull.state <= pulling && k.now-s.pull.created >= k.deadline
 }
 
+// lacksRoomForPull reports whether a full node can do without its pull, because the release has passed a stage or is stable.
+func (k *checker) lacksRoomForPull(s *site) bool {
+	return slices.Contains(k.fullOn, s.name) && (k.passed > 0 || k.account.Stage > 1 || k.wayBack)
+}
+
 // checkPulls checks that the status names each pull that has had an error for a deadline, and that an undo waits for no other.
 func (k *checker) checkPulls(plan *daemonset.Plan) {
 	for _, p := range plan.Pulls {
@@ -85,6 +91,9 @@ func (k *checker) checkPulls(plan *daemonset.Plan) {
 	k.lackedPulls = k.lackedPulls || k.noRecord || k.hasLostRecord() || !k.prePull && !k.inPlace
 	for _, s := range filter(k.sites, func(s *site) bool { return s.pull != nil && s.pull.state == rejected }) {
 		k.rejectedOn = with(k.rejectedOn, s.name)
+		if s.pull.object.Status.Reason == "OutOfpods" {
+			k.fullOn = with(k.fullOn, s.name)
+		}
 	}
 	for _, s := range filter(k.sites, func(s *site) bool { return s.pull != nil && k.candidate(s) }) {
 		hasError := s.pull.state == imageError || s.pull.state == registryError || s.pull.state == pulling && k.maxFailed > 0 && !k.wayBack

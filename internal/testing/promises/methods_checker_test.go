@@ -179,7 +179,8 @@ func (p *program) checkStop(stopped *pod) {
 		p.check(n.prepared != "" && n.prepared == stopped.request || stopped.deleted != 0, "a pod goes without a prepared node")
 	}
 	if works := s.outdated.ready && s.works() && k.current.mayStartOn(s.node); works && p.saw("a pulled image", k.prePull || k.inPlace) {
-		p.check(p.saw("an undo without a pull", k.skipsPull(s)) || p.hasImage(n, k.current), "a working pod goes before its images are there")
+		p.check(p.saw("an undo without a pull", k.skipsPull(s)) || k.lacksRoomForPull(s) || p.hasImage(n, k.current),
+			"a working pod goes before its images are there")
 	}
 	n.taken = true
 }

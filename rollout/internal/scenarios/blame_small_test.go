@@ -172,7 +172,7 @@ func TestPercentageRoundsUpForNewNodeButNotForOldOne(t *testing.T) {
 func TestOneNodeWithoutImagesIsLeftOutOfSmallCluster(t *testing.T) {
 	for name, status := range map[string]corev1.PodStatus{
 		"broken credentials": pullError("ErrImagePull", resolving+"401 Unauthorized"),
-		"a full node":        pullRejected("OutOfpods"),
+		"disk pressure":      pullRejected("Evicted"),
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newTimeline(t, 5, 1, production+", prePull: true")

@@ -198,15 +198,15 @@ func TestFullNodeLetsOtherNodesUpdate(t *testing.T) {
 	require.Equal(t, []string{"n00"}, l.plan.Rollout.NeedHelp)
 }
 
-func TestToleranceCoversFullNodes(t *testing.T) {
+func TestToleranceCoversNodesUnderPressure(t *testing.T) {
 	for nodes, full := range map[int]int{6: 1, 120: 12} {
 		l := newTimeline(t, nodes, nodes/6, fmt.Sprint(pullsAndRollsBack, ", tolerateFailed: ", full))
 		names := l.nodesWith("v1")[:full]
-		l.pullsEndIn(pullRejected("OutOfpods"), names...)
+		l.pullsEndIn(pullRejected("Evicted"), names...)
 		l.release("v2")
 		l.run(15 * time.Minute)
 		l.requireUnattended("Tolerated=" + strings.Join(names, ","))
-		require.Contains(t, l.plan.Rollout.Message, "rejects its pull pod (OutOfpods)")
+		require.Contains(t, l.plan.Rollout.Message, "rejects its pull pod (Evicted)")
 		for range 12 { // through a retry
 			l.run(10 * time.Second)
 			require.Equal(t, rollout.Complete, l.plan.Rollout.Phase)
