@@ -29,7 +29,7 @@ const maxMissing = 100
 // findMissing returns Record.Awaited for a new attempt: the nodes that lack their pod, although no release has taken it.
 // Only their next minute shows whether the create keeps failing, or the pod was deleted a moment ago.
 func (a *attempt) findMissing(r *rollout.Record) map[string]time.Time {
-	if r.Stable == "" { // a first install has had no pod anywhere
+	if r.Stable == "" || r.Started.IsZero() { // nothing came before this attempt
 		return nil
 	}
 	var missing map[string]time.Time

@@ -49,7 +49,7 @@ func (s *observed) lackedPodBefore() bool {
 	switch {
 	case len(s.Pods) > 0, s.terms.Exempt:
 		return false
-	case !s.works(), !s.canGetPod(): // no create is due
+	case !s.works(), !s.canGetPod(), s.waitsToBeAdded(): // no create is due
 		return false
 	}
 	return r.awaitedBefore(s.Name)

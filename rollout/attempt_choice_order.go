@@ -69,8 +69,8 @@ func (a *advance) placesOf(o *classOrder, n *policyResult) (places [numClasses]u
 		{deletedNode, n.merits.isBeingDeleted},
 		{newNode, n.merits.isNew},
 		{startedNode, n.merits.started},
-		{startedNode, n.isIn(unavailableSuspects) && a.budgetIsFull()}, // no working node can update before it
-		{startedNode, n.isIn(flappingSpares)},                          // the same
+		{startedNode, n.isIn(unavailableSuspects) && a.budgetIsFull()},   // no working node can update before it
+		{startedNode, n.isIn(flappingSpares) || n.isIn(flappingMembers)}, // the same
 		{sickNode, n.entries[inSick] == stays},
 		{unlistedSickNode, n.entries[inSick] == joins},
 		{lastFailureNode, n.merits.failedBefore && !getsHotfixFirst},

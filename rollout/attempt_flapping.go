@@ -15,21 +15,22 @@ import (
 // noteUnsteady updates Record.Unsteady. A pod shows only its last change, so the record must remember an earlier one.
 func (a *advance) noteUnsteady() {
 	r, blocked := &a.next, a.unsteadyPodsBlockUpdate()
-	joining, staying := a.withEntry(inUnsteady, joins), a.countEntries(inUnsteady, stays)
+	joining, staying := joins, a.countEntries(inUnsteady, stays)
 	if blocked {
 		staying += a.countEntries(inUnsteady, leaves)
 	}
-	if len(joining) == 0 && blocked {
-		joining = a.withEntry(inUnsteady, mayJoin)
+	if (blocked || a.oldPodsFillBudget()) && a.countEntries(inUnsteady, joins) == 0 {
+		joining = mayJoin
 	}
-	if grows := len(joining) > 0 && len(r.Unsteady) < maxUnsteady; !grows && staying == len(r.Unsteady) {
+	grows := a.countEntries(inUnsteady, joining) > 0 && len(r.Unsteady) < maxUnsteady
+	if !grows && staying == len(r.Unsteady) {
 		return
 	}
 	kept := digestsOf(a.with(func(n *answers) bool {
 		return n.entries[inUnsteady] == stays || blocked && n.entries[inUnsteady] == leaves
 	}))
 	next := map[Digest]time.Time{}
-	for _, n := range firstByName(joining, maxUnsteady-len(kept)) {
+	for _, n := range firstByName(a.withEntry(inUnsteady, joining), maxUnsteady-len(kept)) {
 		next[DigestOf(n.name)] = recordTime(a.in.Now)
 	}
 	for _, d := range kept {
@@ -38,6 +39,11 @@ func (a *advance) noteUnsteady() {
 	if !maps.EqualFunc(next, r.Unsteady, time.Time.Equal) {
 		r.Unsteady = next
 	}
+}
+
+// oldPodsFillBudget reports whether no node could start to update, even if it is not the turn of one yet.
+func (a *advance) oldPodsFillBudget() bool {
+	return a.nodes.count(outdatedNodes) > 0 && a.budgetIsFull() && a.nodes.count(disruptedNodes) == 0
 }
 
 // unsteadyPodsBlockUpdate reports whether the next nodes wait for a budget, and pods that had worked use it instead of the update.
@@ -85,6 +91,9 @@ func (s *observed) flaps() bool {
 func (s *observed) oldPodFlaps() bool {
 	return s.isUntouched() && s.outdated.Health == NotReady && s.flaps()
 }
+
+// flapsInBudget reports whether an old pod flaps, and uses the budget now. No working node can update before its node.
+func (s *observed) flapsInBudget() bool { return s.oldPodFlaps() && !s.isSickAndWaits() }
 
 // flapsLately reports whether a pod flaps, and has yet to stay ready for a deadline.
 func (s *observed) flapsLately() bool { return s.flaps() && s.isWithinDeadline(s.lastChange()) }

@@ -141,7 +141,11 @@ func (n *node) loseZone() func() {
 func (n *node) cutOff(zoneOf func(*node) int) func() {
 	zone := slices.DeleteFunc(n.inOrder(), func(other *node) bool { return zoneOf(other) != zoneOf(n) })
 	return onEach(zone, func(n *node) func() {
-		n.after(n.dice.between(0, 20*time.Second), func() { n.loseContact() })
+		if n.rule.quick { // before the last pod has started
+			n.loseContact()
+		} else {
+			n.after(n.dice.between(0, 20*time.Second), func() { n.loseContact() })
+		}
 		return n.reconnect
 	})
 }
