@@ -37,12 +37,12 @@ func sameForAllNodes(a, b *rollout.Record) bool {
 		started, opened, disturbed, recovered, retried         time.Time
 		stable, previous                                       string
 		promoted, staleApproval, keepStable, failed, pullsFull bool
-		undoing, returning                                     bool
+		undoing, returning, proven                             bool
 	}
 	of := func(r *rollout.Record) shared {
 		return shared{
 			r.Attempt, r.Passed, r.Started.UTC(), r.Opened.UTC(), r.Disturbed.UTC(), r.Recovered.UTC(), r.RetriedAt.UTC(), r.Stable, r.Previous,
-			r.Promoted, r.StaleApproval, r.KeepStable, len(r.Failed) > 0, len(r.PullWaits) >= pulls.MaxWaits, r.Undoing, r.ReturnFrom != "",
+			r.Promoted, r.StaleApproval, r.KeepStable, len(r.Failed) > 0, len(r.PullWaits) >= pulls.MaxWaits, r.Undoing, r.ReturnFrom != "", r.Proven,
 		}
 	}
 	return of(a) == of(b) && slices.Equal(a.Rejected, b.Rejected) && slices.Equal(a.UndoneOn, b.UndoneOn) &&

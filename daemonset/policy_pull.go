@@ -130,8 +130,7 @@ func (a *attempt) waitsForPull(n *node, pod *rollout.Pod) bool {
 // skipsPullOn reports whether a node updates without a pull, because it has no room for a pull pod and the release works elsewhere.
 func (a *attempt) skipsPullOn(n *node) bool {
 	r := &a.state.Record
-	worksElsewhere := r.Passed > 0 || r.Promoted
-	return worksElsewhere && !a.undoes() && pulls.LacksOnlyRoom(n.obj, r.PullWaits[n.name].Rejection)
+	return r.Proven && !a.undoes() && pulls.LacksOnlyRoom(n.obj, r.PullWaits[n.name].Rejection)
 }
 
 func (a *attempt) deadline() time.Duration {

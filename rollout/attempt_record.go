@@ -87,6 +87,7 @@ type Record struct {
 	PullWaits   map[string]PullWait  `json:"pullWaits,omitempty"`  // at most 100 nodes
 	SkipPulls   bool                 `json:"skipPulls,omitempty"`  // an undo creates no more pull pods, because one did not appear
 	Promoted    bool                 `json:"promoted,omitempty"`   // an update with pulls has made its revision stable; unlike an undo, it still waits for them
+	Proven      bool                 `json:"proven,omitempty"`     // the release works elsewhere, so the full nodes of PullWaits need no pull
 
 	StaleApproval bool `json:"staleApproval,omitempty"` // the plain hash was already approved when the revision returned
 	KeepStable    bool `json:"keepStable,omitempty"`    // Rules.KeepStable, which must also apply while the policy is invalid
@@ -167,7 +168,7 @@ func (r *Record) Equal(o *Record) bool { //nolint:cyclop // one list of fields, 
 		slices.EqualFunc(r.Outages, o.Outages, time.Time.Equal) && sameMap(r.Unsteady, o.Unsteady, time.Time.Equal) &&
 		r.Disturbed.Equal(o.Disturbed) && r.Recovered.Equal(o.Recovered) &&
 		sameMap(r.Awaited, o.Awaited, time.Time.Equal) && r.LastAwaited.Equal(o.LastAwaited) &&
-		sameMap(r.PullWaits, o.PullWaits, sameWait) && r.SkipPulls == o.SkipPulls && r.Promoted == o.Promoted &&
+		sameMap(r.PullWaits, o.PullWaits, sameWait) && r.SkipPulls == o.SkipPulls && r.Promoted == o.Promoted && r.Proven == o.Proven &&
 		r.StaleApproval == o.StaleApproval && r.KeepStable == o.KeepStable
 }
 

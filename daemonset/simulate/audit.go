@@ -39,7 +39,7 @@ const (
 	// tolerates no more nodes than tolerateFailed allows.
 	PolicyBudget Rule = "PolicyBudget"
 	// PolicyMethod: an available pod stays until its node has pulled the new images, and any outdated pod until its gate is open.
-	// An undo needs no pull that cannot run.
+	// An undo needs no pull that cannot run. Nor does a full node, once the release works elsewhere.
 	// After a request, at most maxUnavailable nodes are held.
 	PolicyMethod Rule = "PolicyMethod"
 	// WayBack: in an undo to a stable revision, a plan without changes of pods leaves no broken pod that it can replace.

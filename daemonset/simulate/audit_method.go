@@ -76,11 +76,15 @@ func (s *simulation) isEarly(v *view, change nodeChange) bool {
 	case len(change.deletes) > 0 && m.Gate != "":
 		return !v.requested || v.obj.Labels[m.Gate] != v.request()
 	default:
-		return s.prePulls() && v.count.ready && !v.down && !s.hasPulled(v.node) && !s.attempt.excusesPull(v)
+		return s.prePulls() && v.count.ready && !v.down && !s.hasPulled(v.node) && !s.excusesPull(v)
 	}
 }
 
-// excusesPull reports whether the node had no room for its pull pod, and the release has passed a stage or become stable.
-func (a *attempt) excusesPull(v *view) bool {
-	return a.Record.PullWaits[v.obj.Name].Rejection == "OutOfpods" && (a.Record.Passed > 0 || a.Record.Promoted)
+// excusesPull reports whether the node had no room for its pull pod, and the release is stable or has a ready pod on another node.
+func (s *simulation) excusesPull(v *view) bool {
+	r := &s.attempt.Record
+	if !slices.Contains([]string{"OutOfpods", "OutOfcpu", "OutOfmemory"}, r.PullWaits[v.obj.Name].Rejection) {
+		return false
+	}
+	return r.Promoted || slices.ContainsFunc(s.nodes, func(n *node) bool { return n.view.count.updated > 0 && n.view.count.ready })
 }

@@ -25,10 +25,16 @@ const Retry = time.Minute
 // Remedy is the advice for an update that waits for a pull.
 const Remedy = "As a last resort, remove prePull and inPlace from the rollout policy; a node that cannot pull then loses its working pod."
 
-// LacksOnlyRoom reports whether a node has rejected its pull pod only because of its limit of pods. The new pod can then take the
+// IsNoRoom reports whether a kubelet has rejected a pull pod for lack of something that the old pod frees. A pull pod requests
+// nothing, but the overhead of a RuntimeClass or a webhook can add CPU and memory. A lack of storage counts as pressure.
+func IsNoRoom(rejection string) bool {
+	return rejection == "OutOfpods" || rejection == "OutOfcpu" || rejection == "OutOfmemory"
+}
+
+// LacksOnlyRoom reports whether a node has rejected its pull pod only because it is full. The new pod can then take the
 // place of the old one. Under pressure, the kubelet could reject the new pod too. The node can be nil.
 func LacksOnlyRoom(node *corev1.Node, rejection string) bool {
-	if rejection != "OutOfpods" || node == nil {
+	if !IsNoRoom(rejection) || node == nil {
 		return false
 	}
 	return !slices.ContainsFunc(node.Spec.Taints, func(t corev1.Taint) bool { // the pressure can have begun after the rejection

@@ -92,7 +92,6 @@ func (n *node) pullOutcome() fake.Outcome {
 // reportPull adds the message to the error of a pull pod, which can be nil.
 func (n *node) reportPull(pod *corev1.Pod) {
 	if pod == nil || len(pod.Status.ContainerStatuses) == 0 {
-		n.reportPodLimit(pod)
 		return
 	}
 	if w := pod.Status.ContainerStatuses[0].State.Waiting; w == nil || w.Message != "" {

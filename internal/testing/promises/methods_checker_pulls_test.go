@@ -74,9 +74,10 @@ func (k *checker) skipsPull(s *site) bool {
 	return s.pull.state == rejected || s.pull.state <= pulling && k.now-s.pull.created >= k.deadline
 }
 
-// lacksRoomForPull reports whether a full node can do without its pull, because the release has passed a stage or is stable.
+// lacksRoomForPull reports whether a full node can do without its pull, because the release is stable or has a ready pod on another node.
 func (k *checker) lacksRoomForPull(s *site) bool {
-	return slices.Contains(k.fullOn, s.name) && (k.passed > 0 || k.account.Stage > 1 || k.wayBack)
+	works := func(other *site) bool { return other.updated != nil && other.updated.ready }
+	return slices.Contains(k.fullOn, s.name) && (k.wayBack || slices.ContainsFunc(k.sites, works))
 }
 
 // checkPulls checks that the status names each pull that has had an error for a deadline, and that an undo waits for no other.

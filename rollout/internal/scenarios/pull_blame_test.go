@@ -185,9 +185,9 @@ func TestFinishedPullCountsAfterAStopOfTheController(t *testing.T) {
 	}
 }
 
-func TestFullNodeLetsOtherNodesUpdate(t *testing.T) {
+func TestNodeUnderPressureLetsOtherNodesUpdate(t *testing.T) {
 	l := newTimeline(t, 6, 1, pullsAndRollsBack)
-	l.pullsEndIn(pullRejected("OutOfpods"), "n00")
+	l.pullsEndIn(pullRejected("Evicted"), "n00")
 	l.release("v2")
 	for range 120 {
 		l.run(10 * time.Second)

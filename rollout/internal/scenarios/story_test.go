@@ -248,6 +248,7 @@ var pullResults = map[string]corev1.PodStatus{
 	"never-begin":  {Phase: corev1.PodPending},
 	"are-slow":     pullError("ContainerCreating", ""),
 	"are-rejected": pullRejected("OutOfpods"),
+	"are-evicted":  pullRejected("Evicted"),
 	"find-no-tag":  pullError("ErrImagePull", "not found"),
 	"time-out":     pullError("ErrImagePull", "i/o timeout"),
 	"back-off":     pullError("ImagePullBackOff", ""),
