@@ -34,6 +34,7 @@ const (
 	isNeeded        // a stage with a large enough number needs the node
 	isSickChoice    // the node is chosen and sick
 	takesRoom       // the update has started on the node, which can be a member
+	takesRoomAsNew  // the same, and the node joined after the stage opened
 
 	numFacts
 )

@@ -42,6 +42,7 @@ func (a *attempt) notePool(v *view, stage *rollout.Stage) { //nolint:cyclop // o
 	f[isNeeded] = counts && v.eligible && (stage.PerLabel == "" || !v.down && !v.sick && !placement.IsShuttingDown(v.obj))
 	f[isSickChoice] = v.chosen && v.sick
 	f[takesRoom] = counts && (v.reached || v.requested) && (v.chosen || !a.recorded && !a.isNew(v) && !v.removed())
+	f[takesRoomAsNew] = f[takesRoom] && a.recorded && (v.removed() || v.obj.CreationTimestamp.After(a.Record.Opened))
 }
 
 // openStage returns the first stage without evidence, or nil. A stage that has had its evidence stays passed.
@@ -171,6 +172,10 @@ func (a *audit) room(stage *rollout.Stage, id string, pool *tally) int {
 	// A percentage can have been more nodes, and an earlier choice can have replaced sick nodes that are now removed.
 	if stage.Nodes.StrVal == "" && len(a.Record.Chosen) > a.chosen && chosen-wanted > wanted {
 		return 0
+	}
+	// A pool that has shrunk keeps one waiting member if only new nodes have started. It cannot choose one for that.
+	if wanted > 0 && pool[takesRoom] == pool[takesRoomAsNew] && len(a.Record.Chosen) <= a.chosen {
+		return max(1, wanted-pool[takesRoom])
 	}
 	return max(0, wanted-pool[takesRoom])
 }
