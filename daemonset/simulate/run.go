@@ -196,6 +196,7 @@ func (s *simulation) sync() (again bool, err error) {
 		s.result.Audit.Plans += toInt(changesPods)
 		s.result.Audit.Violations = append(s.result.Audit.Violations, s.audit(plan)...)
 	}
+	endsBackoffs := s.endsBackoffs(plan)
 	changed := s.apply(plan) || rejects(plan)
 	err = s.applyMethod(plan)
 	s.runPrograms(plan)
@@ -206,7 +207,14 @@ func (s *simulation) sync() (again bool, err error) {
 	if s.endsLastBake(plan.Rollout) || changed || plan.Rollback != nil {
 		s.result.Duration = s.now
 	}
-	return changed && s.canContinue(plan), err
+	return endsBackoffs || changed && s.canContinue(plan), err
+}
+
+// endsBackoffs reports whether the plan observes a new generation while a pod is in its backoff. Each generation has its own
+// backoffs, so the sync that the status write triggers can replace the pod.
+func (s *simulation) endsBackoffs(plan daemonset.Plan) bool {
+	return plan.Status != nil && plan.Status.ObservedGeneration != s.planner.DaemonSet().Status.ObservedGeneration &&
+		len(s.backoff.View(s.result.DaemonSetRef.UID)) > 0
 }
 
 // endsLastBake reports whether the update ends with the bake of a stage that has all nodes. It must see every plan.
@@ -247,9 +255,31 @@ func (s *simulation) scheduleSync(plan daemonset.Plan) {
 	if (!s.policy.IsZero() || s.options.Steer) && !plan.NextChange.IsZero() { // contains the ends of backoffs, too
 		s.nextSync = after(plan.NextChange)
 	}
-	if r := plan.Rollout; r != nil && !r.Recheck.IsZero() && after(r.Recheck) <= s.options.Limit {
-		s.recheck = after(r.Recheck)
+	if at := s.nextRecheck(plan); !at.IsZero() && after(at) <= s.options.Limit {
+		s.recheck = after(at)
 	}
+}
+
+// nextRecheck returns Rollout.Recheck. In an idle cluster, it skips the times at which a window changes only the status.
+// Otherwise a stalled update would run until the limit, and a closed window would hide why it waits.
+func (s *simulation) nextRecheck(plan daemonset.Plan) time.Time {
+	for now := s.clock(); plan.Rollout != nil; {
+		at := plan.Rollout.Recheck
+		if at.IsZero() || len(s.tasks) > 0 || s.policy.Update == nil || at.Sub(s.result.Start) > s.options.Limit ||
+			!at.Equal(s.policy.Update(rollout.Progress{}, now).Until) {
+			return at
+		}
+		snapshot, options := s.snapshot(), s.options.Plan
+		if s.steering != nil {
+			options = s.options.steering()
+		}
+		snapshot.Now, now = at, at
+		var err error
+		if plan, err = daemonset.Compute(snapshot, options); err != nil || len(plan.Revisions) > 0 {
+			return at
+		}
+	}
+	return time.Time{}
 }
 
 // canContinue reports whether the next sync can change something without another event. A sync that creates or deletes

@@ -116,14 +116,17 @@ func (l *timeline) isDue() bool {
 	return has(l.plan.NextChange) || l.plan.Rollout != nil && has(l.plan.Rollout.Recheck)
 }
 
-// requireSamePlan checks that the last plan has named every time at which the pods or the account change. It ignores the record
-// and the message, because both forget a rejected pull pod without a timer.
+// requireSamePlan checks that the last plan has named every time at which the pods, the status or the record change.
+// With pulls in advance it ignores the record and the message, because both forget a rejected pull pod without a timer.
 func (l *timeline) requireSamePlan() {
 	l.t.Helper()
 	parts := func(p daemonset.Plan) []any {
 		list := []any{p.Creates, p.Deletes, p.Pulls, p.Requests, p.Updates, p.Rollback}
 		if p.Rollout != nil {
 			list = append(list, p.Rollout.Account, p.Rollout.Stalled)
+		}
+		if p.Rollout != nil && !p.Rollout.Method.PrePull {
+			list = append(list, p.Revisions, p.Rollout.Stable, p.Rollout.Message, p.Rollout.Next)
 		}
 		return list
 	}

@@ -1,6 +1,8 @@
 package scenarios_test
 
 import (
+	"maps"
+	"slices"
 	"testing"
 	"time"
 
@@ -61,6 +63,52 @@ func TestFirstInstallPromisesNoStage(t *testing.T) {
 			require.NoError(t, err)
 			assert.Len(t, plan.Creates, 2, policy)
 			assert.Contains(t, plan.Rollout.Message, "does not limit a first install", policy)
+		}
+	}
+}
+
+// TestWindowNamesItsTimes lets a window close and open in several states of an update. Nothing else happens, so only a timer
+// can tell a controller that the plan has changed.
+func TestWindowNamesItsTimes(t *testing.T) {
+	lastNodeDown := func(l *timeline) { l.setNode("n02", corev1.ConditionUnknown) }
+	states := map[string]func(*timeline){
+		"first node": func(*timeline) {},
+		"all nodes":  func(l *timeline) { l.run(5 * time.Minute) },
+		"node down":  lastNodeDown,
+		"crash":      func(l *timeline) { l.crashOn(func(_, image string) bool { return image == "v2" }) },
+		"undo":       func(l *timeline) { l.release("v1") },
+		"node down in closed window": func(l *timeline) {
+			l.run(10 * time.Second)
+			l.removeNode("n01")
+			l.join("n03")
+			l.join("n04")
+			lastNodeDown(l)
+		},
+		"new node without a pod": func(l *timeline) {
+			l.removeNode("n01")
+			l.removeNode("n02")
+			l.join("n03")
+			l.run(time.Minute)
+			l.join("n04")
+			l.setNode("n04", corev1.ConditionUnknown)
+			l.status = func(p *corev1.Pod) string { return map[bool]string{true: "pending", false: "ready"}[p.Spec.NodeName == "n04"] }
+		},
+	}
+	for _, policy := range []string{
+		"", "skipDownNodes: true", "partition: 1", "paused: true", "keepStable: true", "canary: {nodes: 1}, approval: manual",
+		"canary: {nodes: 1}, bakeTime: 30m", "maxFailed: {pods: 1, deadline: 5m}",
+	} {
+		for _, name := range slices.Sorted(maps.Keys(states)) {
+			for _, window := range []string{`{start: "12:20", end: "12:40"}`, `{start: "12:40", end: "12:20"}`} {
+				t.Run(name+", "+policy+", "+window, func(t *testing.T) {
+					l := newTimeline(t, 3, 1, "maxUnavailable: 1")
+					l.release("v2")
+					l.runUntil(1)
+					l.setPolicy("window: " + window + ", " + policy)
+					states[name](l)
+					l.run(45 * time.Minute)
+				})
+			}
 		}
 	}
 }
