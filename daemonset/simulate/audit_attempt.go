@@ -27,7 +27,7 @@ type attempt struct {
 	passed       int                // stages for which the audit has seen evidence, or which had passed in the snapshot
 	failed       []rollout.Digest   // Record.Failed before the plan
 	tolerated    []rollout.Digest   // Record.Tolerated before the plan
-	chosen       int                // the length of Record.Chosen before the plan
+	chosen       []rollout.Digest   // Record.Chosen before the plan
 	stable       *placement.Matcher // for the stable template; nil unless keepStable applies
 	rejected     bool               // whether the revision is rejected
 	orders       int64              // Record.Orders of the newest stored record
@@ -101,7 +101,7 @@ func specOf(r *appsv1.ControllerRevision) *corev1.PodSpec {
 
 // follow reads the record that a plan writes.
 func (a *attempt) follow(plan daemonset.Plan) {
-	a.failed, a.tolerated, a.chosen = a.Record.Failed, a.Record.Tolerated, len(a.Record.Chosen)
+	a.failed, a.tolerated, a.chosen = a.Record.Failed, a.Record.Tolerated, a.Record.Chosen
 	for _, c := range plan.Revisions {
 		if c.Revision.Name != plan.Revision.Name {
 			continue

@@ -147,7 +147,7 @@ func (s *simulation) checkPools(a *audit, stage *rollout.Stage, members map[stri
 		return nil
 	}
 	for _, id := range slices.Sorted(maps.Keys(members)) {
-		violations = append(violations, s.violation(PolicyWait, a.room(stage, id, s.census.pools[id]), len(members[id]), members[id])...)
+		violations = append(violations, s.violation(PolicyWait, a.room(stage, id, s.census.pools[id], members[id]), len(members[id]), members[id])...)
 	}
 	return violations
 }
@@ -163,18 +163,19 @@ func (a *audit) isFilledEarly(v *view) bool {
 }
 
 // room returns how many more members of a pool can start. Removed members are replaced only up to twice its size.
-func (a *audit) room(stage *rollout.Stage, id string, pool *tally) int {
+func (a *audit) room(stage *rollout.Stage, id string, pool *tally, starting []string) int {
 	chosen, wanted := len(a.Record.Chosen), size(stage, pool)
 	if stage.PerLabel != "" {
 		chosen = len(a.Record.Pools[rollout.DigestOf(id)])
 	}
 	chosen -= pool[isSickChoice] // the template has not harmed a sick node
 	// A percentage can have been more nodes, and an earlier choice can have replaced sick nodes that are now removed.
-	if stage.Nodes.StrVal == "" && len(a.Record.Chosen) > a.chosen && chosen-wanted > wanted {
+	if stage.Nodes.StrVal == "" && len(a.Record.Chosen) > len(a.chosen) && chosen-wanted > wanted {
 		return 0
 	}
 	// A pool that has shrunk keeps one waiting member if only new nodes have started. It cannot choose one for that.
-	if wanted > 0 && pool[takesRoom] == pool[takesRoomAsNew] && len(a.Record.Chosen) <= a.chosen {
+	isNewChoice := func(node string) bool { return !listed(a.chosen, node) }
+	if wanted > 0 && pool[takesRoom] == pool[takesRoomAsNew] && !slices.ContainsFunc(starting, isNewChoice) {
 		return max(1, wanted-pool[takesRoom])
 	}
 	return max(0, wanted-pool[takesRoom])

@@ -15,13 +15,14 @@ import (
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
-// TestNewGenerationEndsBackoff changes the spec while a failed pod is in its backoff. The status write ends that, and triggers a sync.
+// TestNewGenerationEndsBackoff changes the spec while a backoff delays the creation of a pod. The first sync writes only the status.
+// That ends the backoff and triggers the next sync, so the curve must have one point for both.
 func TestNewGenerationEndsBackoff(t *testing.T) {
 	s := cluster(1, strategy{})
 	ds := s.Objects.DaemonSet
-	s.Objects.Pods[0].Status = corev1.PodStatus{Phase: corev1.PodFailed}
+	s.Objects.Pods = nil
 	var store backoff.Store
-	store.Record(backoff.Key{Owner: ds.UID, Generation: ds.Status.ObservedGeneration, Node: "node-00000"}, s.Now)
+	store.Record(backoff.Key{Owner: ds.UID, Generation: ds.Status.ObservedGeneration, Node: "node-00000", Create: true}, s.Now)
 	s.Backoff = store.View(ds.UID)
 	ds.Generation++
 
@@ -31,19 +32,25 @@ func TestNewGenerationEndsBackoff(t *testing.T) {
 	checkResult(t, r, 0)
 }
 
-// TestAuditOfShrunkenStage shrinks a canary from two nodes to one after the first has started. The second member stays
-// only if the first is a new node.
+// shrunkenStage returns a cluster whose canary has shrunk from two nodes to one after the first has started.
+func shrunkenStage(t *testing.T, firstIsNew bool) daemonset.Snapshot {
+	t.Helper()
+	o := faulty(simulate.Model{})
+	o.Limit = time.Second
+	s := run(t, update(strategy{}, "canary: {nodes: 20%}\nbakeTime: 10m"), o).Final
+	s.Objects.Nodes = s.Objects.Nodes[:5]
+	s.Objects.Pods = slices.DeleteFunc(s.Objects.Pods, func(p *corev1.Pod) bool { return p.Spec.NodeName >= "node-00005" })
+	if firstIsNew {
+		s.Objects.Nodes[0] = s.Objects.Nodes[0].DeepCopy()
+		s.Objects.Nodes[0].CreationTimestamp.Time = noon.Add(time.Second)
+	}
+	return s
+}
+
+// TestAuditOfShrunkenStage checks that the second member stays only if the first is a new node.
 func TestAuditOfShrunkenStage(t *testing.T) {
 	for _, isNew := range []bool{true, false} {
-		o := faulty(simulate.Model{})
-		o.Limit = time.Second
-		s := run(t, update(strategy{}, "canary: {nodes: 20%}\nbakeTime: 10m"), o).Final
-		s.Objects.Nodes = s.Objects.Nodes[:5]
-		s.Objects.Pods = slices.DeleteFunc(s.Objects.Pods, func(p *corev1.Pod) bool { return p.Spec.NodeName >= "node-00005" })
-		if isNew {
-			s.Objects.Nodes[0] = s.Objects.Nodes[0].DeepCopy()
-			s.Objects.Nodes[0].CreationTimestamp.Time = noon.Add(time.Second)
-		}
+		s, o := shrunkenStage(t, isNew), faulty(simulate.Model{})
 		o.Limit = 5 * time.Minute
 		r := run(t, s, o)
 		assert.Empty(t, r.Audit.Violations)
@@ -58,6 +65,23 @@ func TestAuditOfShrunkenStage(t *testing.T) {
 		plan.Deletes = []daemonset.PodDelete{{Node: next, Pod: daemonset.Ref{Name: s.Objects.Pods[i].Name}}}
 		changeRecord(t, s, &plan, func(r *rollout.Record) { r.Chosen = append(r.Chosen, rollout.DigestOf(next)) })
 		assert.Len(t, simulate.Audit(s, plan, annotated), 1)
+	}
+}
+
+// TestAuditOfExchangedMember lets another node start in place of the waiting member that a shrunken stage keeps.
+func TestAuditOfExchangedMember(t *testing.T) {
+	s := shrunkenStage(t, true)
+	s.Objects.DaemonSet = s.Objects.DaemonSet.DeepCopy()
+	s.Objects.DaemonSet.Spec.UpdateStrategy = strategy{unavailable: "2"}.api() // only the stage limits the second node
+	for node, violations := range map[string]int{"node-00001": 0, "node-00002": 1} {
+		plan, err := daemonset.Compute(s, annotated)
+		require.NoError(t, err)
+		i := slices.IndexFunc(s.Objects.Pods, func(p *corev1.Pod) bool { return p.Spec.NodeName == node })
+		plan.Deletes = []daemonset.PodDelete{{Node: node, Pod: daemonset.Ref{Name: s.Objects.Pods[i].Name}}}
+		changeRecord(t, s, &plan, func(r *rollout.Record) {
+			r.Chosen = slices.Sorted(slices.Values([]rollout.Digest{rollout.DigestOf("node-00000"), rollout.DigestOf(node)}))
+		})
+		assert.Len(t, simulate.Audit(s, plan, annotated), violations, node)
 	}
 }
 
