@@ -67,6 +67,25 @@ func TestFirstInstallPromisesNoStage(t *testing.T) {
 	}
 }
 
+// TestOpenWindowMakesRevisionStable closes the window while a node is down and has no pod. The revision must wait, because the
+// node can return. No outdated pod is left, so only a timer can tell a controller that the wait is over.
+func TestOpenWindowMakesRevisionStable(t *testing.T) {
+	l := newTimeline(t, 3, 1, "skipDownNodes: true")
+	stable := l.plan.Rollout.Stable
+	l.setNode("n02", corev1.ConditionUnknown)
+	l.changeNode("n02", func(n *corev1.Node) {
+		n.Spec.Taints = []corev1.Taint{{Key: corev1.TaintNodeUnreachable, Effect: corev1.TaintEffectNoSchedule}}
+	})
+	l.removePod(l.podsOn("n02")[0].Name)
+	l.release("v2")
+	l.runUntil(2)
+	l.setPolicy(`skipDownNodes: true, window: {start: "13:00", end: "14:00"}`)
+	l.run(45 * time.Minute)
+	require.Equal(t, stable, l.plan.Rollout.Stable)
+	l.run(15 * time.Minute)
+	assert.Equal(t, l.plan.Revision.Hash, l.plan.Rollout.Stable)
+}
+
 // TestWindowNamesItsTimes lets a window close and open in several states of an update. Nothing else happens, so only a timer
 // can tell a controller that the plan has changed.
 func TestWindowNamesItsTimes(t *testing.T) {
@@ -91,7 +110,9 @@ func TestWindowNamesItsTimes(t *testing.T) {
 			l.run(time.Minute)
 			l.join("n04")
 			l.setNode("n04", corev1.ConditionUnknown)
-			l.status = func(p *corev1.Pod) string { return map[bool]string{true: "pending", false: "ready"}[p.Spec.NodeName == "n04"] }
+			l.status = func(p *corev1.Pod) string {
+				return map[bool]string{true: "pending", false: "ready"}[p.Spec.NodeName == "n04"]
+			}
 		},
 	}
 	for _, policy := range []string{
