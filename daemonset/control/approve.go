@@ -26,6 +26,9 @@ func Approve(s daemonset.Snapshot, expected string) (Change, error) {
 	}
 	attempt := fmt.Sprintf("%s/%d", plan.Revision.Hash, plan.Revision.Number)
 	approved := strings.Fields(strings.ReplaceAll(ds.Annotations[policy.ApprovedAnnotation], ",", " "))
+	if slices.Contains(plan.EqualHashes, expected) { // the command is from before an upgrade of Kubernetes
+		expected = plan.Revision.Hash
+	}
 	switch {
 	case !slices.Contains([]string{"", attempt}, expected) && (r == nil || expected != r.Approval):
 		return Change{}, refusal.Errorf("the current attempt is %s, not %.80q; nothing was approved", attempt, expected)

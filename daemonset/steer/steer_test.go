@@ -222,7 +222,7 @@ func TestApproval(t *testing.T) {
 	s = withAnnotations(snapshot("nooo", "1"), policy.Annotation, spec)
 	d, _ = next(t, s, "steer")
 	assert.Equal(t, "Reconciling=AwaitingApproval Steered=None", conditionsOf(s.Objects.DaemonSet))
-	assert.Contains(t, d.Plan.Events[0].Note, "kubectl annotate --overwrite --field-manager=dsplan --namespace demo daemonset/agent daemonplan.dev/approved-revision="+d.Plan.Revision.Hash)
+	assert.Contains(t, d.Plan.Events[0].Note, "kubectl dsplan approve --namespace demo agent "+d.Plan.Revision.Hash)
 
 	_, deletes := next(t, withAnnotations(s, policy.ApprovedAnnotation, "other"), "steer")
 	assert.Empty(t, deletes, "the approval of another revision does not count")

@@ -58,8 +58,12 @@ func forThisRevision(plan *daemonset.Plan, ds *appsv1.DaemonSet, kubectlFlags st
 	if next.Action == "" || next.Action == daemonset.ActionUndo && plan.Rollout.Stable == "" {
 		return daemonset.NextStep{}
 	}
-	if verb := map[daemonset.Action]string{daemonset.ActionUndo: "abort", daemonset.ActionResume: "resume"}[next.Action]; verb != "" {
-		if command := advice.PluginCommand(verb, &ds.ObjectMeta, plan.Revision.Hash); !strings.HasPrefix(next.Command, strings.TrimSuffix(command, plan.Revision.Hash)) {
+	if c, ok := map[daemonset.Action]struct{ verb, revision string }{
+		daemonset.ActionUndo:    {"abort", plan.Revision.Hash},
+		daemonset.ActionResume:  {"resume", plan.Revision.Hash},
+		daemonset.ActionApprove: {"approve", plan.Rollout.Approval},
+	}[next.Action]; ok {
+		if command := advice.PluginCommand(c.verb, &ds.ObjectMeta, c.revision); !strings.HasPrefix(next.Command, strings.TrimSuffix(command, c.revision)) {
 			next.Command = command
 		}
 	}

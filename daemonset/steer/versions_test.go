@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/control"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
@@ -45,6 +46,8 @@ func TestEqualRevisions(t *testing.T) {
 	for _, hash := range []string{d.Plan.Revision.Hash, d.Plan.EqualHashes[0]} {
 		_, deletes = next(t, withAnnotations(withNewerRevision("noo", null), policy.ApprovedAnnotation, hash), "steer")
 		require.Equal(t, "b", deletes, "%s is approved", hash)
+		_, err := control.Approve(withNewerRevision("noo", null), hash)
+		require.NoError(t, err, "the advised command counts with either hash")
 
 		s = withNewerRevision("noo", null)
 		withConditions(s.Objects.DaemonSet, []appsv1.DaemonSetCondition{{Type: steer.Steered, Status: corev1.ConditionTrue, Reason: hash, Message: "steer"}})

@@ -58,7 +58,7 @@ func TestSteeredCanaryWaits(t *testing.T) {
 	for _, command := range []string{"status", "explain", "plan", "simulate"} {
 		for _, output := range []string{"text", "json"} {
 			got := dsplan("", command, "-f", file, "-o", output)
-			assert.Contains(t, got.out, "daemonplan.dev/approved-revision=v2", "%s -o %s", command, output)
+			assert.Regexp(t, `kubectl dsplan approve --namespace \S+ \S+ v2`, got.out, "%s -o %s", command, output)
 			assert.NotContains(t, got.out, "UpdateOnDelete")
 		}
 	}

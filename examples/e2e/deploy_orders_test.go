@@ -19,6 +19,8 @@ const (
 
 func (s *fixture) approveWithPlugin(string) { s.mustShell("kubectl dsplan approve agent") }
 
+func (s *fixture) approveWithKubectl(message string) { s.approveByHand(message) }
+
 func (s *fixture) applyOften(tool deployTool, ds *appsv1.DaemonSet) {
 	s.t.Helper()
 	for range 20 {

@@ -48,7 +48,7 @@ func deployScenarios() []policyScenario {
 		{"helm-bad-release", 3, helmBadRelease},
 		{"flux-bad-release", 3, fluxBadRelease},
 		{"helm-orders", 4, func(s policyFixture) { s.survive(newHelm(s.fixture), pauseWithPlugin, s.follow) }},
-		{"flux-orders", 4, func(s policyFixture) { s.survive(newFlux(s.fixture), pauseWithPlugin, s.follow) }},
+		{"flux-orders", 4, func(s policyFixture) { s.survive(newFlux(s.fixture), pauseWithPlugin, s.approveWithKubectl) }},
 		{"flux-other-orders", 4, func(s policyFixture) { s.survive(newFlux(s.fixture), pauseWithKubectl, s.approveWithPlugin) }},
 		{"loop-orders", 4, func(s policyFixture) { s.survive(startLoop(&loop{fixture: s.fixture}), pauseWithPlugin, s.follow) }},
 		{"erasing-loop", 4, abortBesideErasingLoop},

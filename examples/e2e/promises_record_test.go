@@ -2,6 +2,7 @@ package e2e_test
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/daemonplan/daemonplan/daemonset"
@@ -19,21 +20,28 @@ func recordScenarios() []policyScenario {
 		{"stale-approval", 3, func(s policyFixture) {
 			s.install(manualCanary, wideBudget)
 			s.change(image("v2"))
-			s.follow(s.waitForPhase(steer.AwaitingApproval))
+			hash := s.approveByHand(s.waitForPhase(steer.AwaitingApproval))
 			s.waitForPhase(steer.Complete)
-			hash := s.get().Annotations[policy.ApprovedAnnotation]
 			s.rollout("undo")
 			s.waitForPhase(steer.Complete)
 			s.change(image("v2"))
 			message := s.settlesIn(steer.AwaitingApproval)
 			assert.Equal(s.t, "v1:2 v2:1", s.versions())
-			assert.Contains(s.t, message, "="+hash+"/4")
+			assert.Contains(s.t, message, " "+hash+"/4")
 			s.follow(message)
 			s.waitForVersions("v2:3")
 		}},
 		{"unreadable-record", 4, badRecord("{", "unexpected end of JSON input")},
 		{"newer-record", 4, badRecord(`{"version": 99}`, "version 99")},
 	}
+}
+
+// approveByHand writes the approval with which a message ends into the annotation, without the checks of the plugin.
+func (s *fixture) approveByHand(message string) (approval string) {
+	s.t.Helper()
+	approval = message[strings.LastIndex(message, " ")+1:]
+	s.kubectl("", "annotate", "--overwrite", "--field-manager=dsplan", "daemonset/"+daemonSetName, policy.ApprovedAnnotation+"="+approval)
+	return approval
 }
 
 // badRecord overwrites the record of a waiting canary. The approval must have no effect until the user follows the advice.
@@ -45,7 +53,7 @@ func badRecord(record, problem string) func(policyFixture) {
 		revision := daemonSetName + "-" + s.pods()[s.node(0)].Labels[appsv1.ControllerRevisionHashLabelKey]
 		s.kubectl("", "annotate", "--overwrite", "controllerrevision/"+revision, daemonset.RecordAnnotation+"="+record)
 		s.waitForMessage(steer.UnreadableRecord, problem)
-		s.follow(approve)
+		s.approveByHand(approve)
 		s.deletePod(s.node(0)) // waits for the replacement
 		message := s.settlesIn(steer.UnreadableRecord)
 		assert.Equal(s.t, "v1:3 v2:1", s.versions())

@@ -11,7 +11,7 @@ import (
 
 // A condition has only the message, which any release can have written. These patterns must match the words of all releases.
 var (
-	lastCommand = regexp.MustCompile(`\. ([^.]+ run:) (kubectl (annotate|label|rollout undo|dsplan abort|dsplan resume) (?:--\S+ )*--namespace .*[^.])$`)
+	lastCommand = regexp.MustCompile(`\. ([^.]+ run:) (kubectl (annotate|label|rollout undo|dsplan (?:abort|approve|resume)) (?:--\S+ )*--namespace .*[^.])$`)
 	givenUp     = regexp.MustCompile(`Revision (\S+ (failed on .*?, and )?(was undone|is rejected))`)
 )
 
@@ -23,7 +23,7 @@ func StoredStep(phase rollout.Phase, message string) Step {
 		return Step{}
 	}
 	switch text, command, verb := found[1], found[2], found[3]; {
-	case verb == "annotate" && phase == rollout.AwaitingApproval:
+	case (verb == "annotate" || verb == "dsplan approve") && phase == rollout.AwaitingApproval:
 		return Step{approve, text, command}
 	case verb == "annotate" && phase == rollout.Phase(rollout.Paused), verb == "dsplan resume":
 		return Step{resume, text, command}

@@ -73,3 +73,15 @@ func TestReleasedMessages(t *testing.T) {
 		assert.Equal(t, want, advice.StoredGivenUp(give))
 	}
 }
+
+// TestApprovalNamesRevision requires a command that refuses after the next release. Released readers take a message without
+// the approval for out of date.
+func TestApprovalNamesRevision(t *testing.T) {
+	s := situation(rollout.AwaitingApproval, "agent")
+	text, _ := s.Message()
+	assert.True(t, strings.HasSuffix(text, "run: kubectl dsplan approve --namespace demo agent abc/2"), text)
+
+	s.CustomResource, s.Kind = true, "Agent"
+	_, next := s.Message()
+	assert.Contains(t, next.Command, "agent/agent "+policy.ApprovedAnnotation+"=abc/2", "the plugin knows only DaemonSets")
+}

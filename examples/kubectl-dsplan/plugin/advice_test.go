@@ -40,7 +40,7 @@ func TestEachAdvisedCommandIsForThisCluster(t *testing.T) {
 		changes []change
 		want    string // a command that must occur
 	}{
-		"approval":          {updated, []change{use("{steps: [1], approval: manual}")}, "approved-revision="},
+		"approval":          {updated, []change{use("{steps: [1], approval: manual}")}, "dsplan approve"},
 		"pause":             {updated, []change{annotate(policy.PausedAnnotation, "true")}, "dsplan resume"},
 		"analysis":          {updated, []change{use("{steps: [1], analysis: external}")}, "kubectl label"},
 		"failed analysis":   {updated, []change{use("{steps: [1], analysis: external}"), failed}, "dsplan verdict"},

@@ -1,7 +1,6 @@
 package plugin
 
 import (
-	"fmt"
 	"regexp"
 	"strings"
 
@@ -14,16 +13,12 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 )
 
-// progress returns the details of a DaemonSet. Its next step names the commands of the plugin.
+// progress returns the details of a DaemonSet.
 func (s *statusReader) progress(report status.Report, ds *appsv1.DaemonSet) string {
 	if _, note := steer.Assume(ds, steer.ProgramOptions()); note != "" && (report.Phase != status.Complete || !steer.HasOwnPolicy(ds)) {
 		s.noteOnce(ds.Namespace + "/" + ds.Name + ": " + note)
 	}
 	if r := report.Rollout.DeepCopy(); r != nil {
-		if next := r.Next; next.Action == daemonset.ActionApprove { // the command of the plugin replaces the annotation
-			next.Command = strings.TrimSpace(fmt.Sprintf("kubectl dsplan approve -n %s %s %s %s", shellWord(ds.Namespace), shellWord(ds.Name), shellWord(r.Approval), s.clusterFlags()))
-			r.SetNext(next)
-		}
 		r.Message = strings.TrimSpace(control.Unattended(ds) + " " + r.Message)
 		report.Rollout = r
 	}

@@ -76,7 +76,7 @@ func TestNextStepIsForThisCluster(t *testing.T) {
 		changes []change
 		want    string
 	}{
-		{"approve", updated, []change{use("{steps: [1], approval: manual}")}, `other nodes, run: kubectl dsplan approve -n demo agent \S+ --kubeconfig=\S+$`},
+		{"approve", updated, []change{use("{steps: [1], approval: manual}")}, `other nodes, run: kubectl dsplan approve --namespace demo agent \S+ --kubeconfig=\S+$`},
 		{"resume", updated, []change{annotate(policy.PausedAnnotation, "true")}, `or run: kubectl dsplan resume --namespace demo agent \w+ --kubeconfig=\S+$`},
 		{"verdict", updated, []change{use("{steps: [1], analysis: external}")}, `work, run: kubectl dsplan verdict --namespace demo agent passed \S+ --kubeconfig=\S+$`},
 		{

@@ -67,7 +67,7 @@ func TestSuggestedApprovalNamesRevisionAndCluster(t *testing.T) {
 	out, _ := askServer(t, server.Config.Handler.ServeHTTP, "status", "agent", "-n=demo", "--context=c", "--token=secret",
 		"--server="+strings.Replace(server.URL, "//", "//user:secret@", 1))
 	assert.NotContains(t, out, "secret")
-	line := regexp.MustCompile(`kubectl dsplan (approve -n demo agent \w+ --context=c) --server=` + server.URL + ` --kubeconfig=`).FindStringSubmatch(out)
+	line := regexp.MustCompile(`kubectl dsplan (approve --namespace demo agent \w+ --context=c) --server=` + server.URL + ` --kubeconfig=`).FindStringSubmatch(out)
 	require.NotNil(t, line, out)
 	out, exit := askServer(t, server.Config.Handler.ServeHTTP, strings.Fields(line[1])...)
 	assert.Zero(t, exit, out)

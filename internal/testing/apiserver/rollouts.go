@@ -61,8 +61,7 @@ func pauseAndApproval(s *scenario) {
 	s.annotate(policy.PausedAnnotation, "false")
 	s.requireRollout("AwaitingApproval", 3)
 	require.Equal(s.t, "a=agent:v2 b=agent:v1 c=agent:v1", s.images())
-	_, approval, _ := strings.Cut(message, policy.ApprovedAnnotation+"=")
-	s.annotate(policy.ApprovedAnnotation, approval)
+	s.annotate(policy.ApprovedAnnotation, message[strings.LastIndexAny(message, " =")+1:]) // the command ends with the approval
 	s.requireRollout("Generation2", 3)
 	require.Equal(s.t, "a=agent:v2 b=agent:v2 c=agent:v2", s.images())
 }
