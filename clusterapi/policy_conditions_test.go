@@ -98,3 +98,15 @@ func TestRecheck(t *testing.T) {
 	w.run(5 * time.Minute)
 	require.Contains(t, w.daemonSet().Status.Conditions[0].Message, "node-00")
 }
+
+// TestConditionsStayWithTheirGeneration lets the first write of the status meet a hotfix that the cache lacks.
+func TestConditionsStayWithTheirGeneration(t *testing.T) {
+	w := newRecordCluster(t, "canary: {nodes: 1}")
+	w.setAnnotation(policy.Annotation, "canary: yes")
+	w.cluster.Run(time.Minute)
+	w.client.SetLag(fake.Lag{Age: 30 * time.Second}, fake.DaemonSetKind)
+	w.update("v2")
+	result, _ := w.sync()
+	require.EqualValues(t, daemonset.InvalidPolicy, result.Plan.Rollout.Phase)
+	require.Equal(t, "False Complete", w.shown(daemonset.Stalled))
+}

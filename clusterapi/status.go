@@ -33,21 +33,26 @@ func (a *applier) applyStatus(ctx context.Context, conditions []appsv1.DaemonSet
 		a.result.requeueWithin(wait)
 		return true
 	}
-	return a.record(w, a.writeStatus(ctx, ds, conditions)) == Done
+	complete, err := a.writeStatus(ctx, ds, conditions)
+	return a.record(w, err) == Done && complete
 }
 
 // writeStatus tries once more after an error, with the DaemonSet from the API server, as in Kubernetes v1.37.2.
-func (a *applier) writeStatus(ctx context.Context, ds *appsv1.DaemonSet, conditions []appsv1.DaemonSetCondition) error {
-	err := a.updateStatus(ctx, ds)
-	if err != nil {
+// If that has another generation, the write is not complete: it omits the conditions, because they describe the planned one.
+func (a *applier) writeStatus(ctx context.Context, ds *appsv1.DaemonSet, conditions []appsv1.DaemonSetCondition) (complete bool, err error) {
+	complete = true
+	if err = a.updateStatus(ctx, ds); err != nil {
 		if ds, err = a.getDaemonSet(ctx); err == nil {
+			if ds.Generation != a.daemonSet.Generation && len(conditions) > 0 {
+				complete, conditions = false, nil
+			}
 			err = a.updateStatus(ctx, a.withStatus(ds, conditions))
 		}
 	}
 	if errors.Is(err, errDaemonSetChanged) {
-		return errAlreadyDone // a deleted DaemonSet needs no status
+		return false, errAlreadyDone // a deleted DaemonSet needs no status
 	}
-	return err
+	return complete, err
 }
 
 // withStatus returns a copy of the DaemonSet with the fields that this controller computes. Other controllers

@@ -115,8 +115,17 @@ func (a *API) UpdateStatus(ctx context.Context, ds *appsv1.DaemonSet) (*appsv1.D
 // PatchConditions merges conditions into the status of the DaemonSet, by their type. It changes no other field, so it does not
 // conflict with another controller that writes the status.
 func (a *API) PatchConditions(ctx context.Context, ds daemonset.Ref, conditions []appsv1.DaemonSetCondition) (*appsv1.DaemonSet, error) {
+	return a.PatchConditionsAt(ctx, ds, "", conditions)
+}
+
+// PatchConditionsAt implements steering.VersionedClient.
+func (a *API) PatchConditionsAt(ctx context.Context, ds daemonset.Ref, resourceVersion string, conditions []appsv1.DaemonSetCondition) (*appsv1.DaemonSet, error) {
+	metadata := map[string]any{"uid": ds.UID}
+	if resourceVersion != "" {
+		metadata["resourceVersion"] = resourceVersion
+	}
 	patch, err := json.Marshal(map[string]any{
-		"metadata": map[string]any{"uid": ds.UID},
+		"metadata": metadata,
 		"status":   map[string]any{"conditions": conditions},
 	})
 	if err != nil {

@@ -15,7 +15,16 @@ import (
 
 // PatchConditions implements steering.Client.
 func (a *API) PatchConditions(ctx context.Context, ref daemonset.Ref, conditions []appsv1.DaemonSetCondition) (*appsv1.DaemonSet, error) {
-	patch, err := json.Marshal(map[string]any{"metadata": map[string]any{"uid": ref.UID}, "status": map[string]any{"conditions": conditions}})
+	return a.PatchConditionsAt(ctx, ref, "", conditions)
+}
+
+// PatchConditionsAt implements steering.VersionedClient.
+func (a *API) PatchConditionsAt(ctx context.Context, ref daemonset.Ref, resourceVersion string, conditions []appsv1.DaemonSetCondition) (*appsv1.DaemonSet, error) {
+	metadata := map[string]any{"uid": ref.UID}
+	if resourceVersion != "" {
+		metadata["resourceVersion"] = resourceVersion
+	}
+	patch, err := json.Marshal(map[string]any{"metadata": metadata, "status": map[string]any{"conditions": conditions}})
 	if err != nil {
 		return nil, err
 	}

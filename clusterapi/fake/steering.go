@@ -13,8 +13,13 @@ import (
 
 // PatchConditions merges the conditions into the status of the DaemonSet.
 func (cl *Client) PatchConditions(ctx context.Context, ref daemonset.Ref, conditions []appsv1.DaemonSetCondition) (*appsv1.DaemonSet, error) {
+	return cl.PatchConditionsAt(ctx, ref, "", conditions)
+}
+
+// PatchConditionsAt implements steering.VersionedClient. For a [Fault], it is the call PatchConditions.
+func (cl *Client) PatchConditionsAt(ctx context.Context, ref daemonset.Ref, resourceVersion string, conditions []appsv1.DaemonSetCondition) (*appsv1.DaemonSet, error) {
 	return call(ctx, cl, requestFor(PatchConditions, ref), func() (*appsv1.DaemonSet, error) {
-		ds, err := copied(cl.cluster.daemonSets.find(keyOfRef(ref), ref.UID, ""))
+		ds, err := copied(cl.cluster.daemonSets.find(keyOfRef(ref), ref.UID, resourceVersion))
 		if err != nil {
 			return nil, err
 		}

@@ -128,11 +128,34 @@ func (s *syncer) writeConditions(ctx context.Context, o *clusterapi.Observation,
 	if len(conditions) == 0 || s.dryRun {
 		return nil
 	}
-	stored, err := s.client.PatchConditions(ctx, refTo(o.DaemonSet()), conditions)
+	stored, err := s.patchConditions(ctx, o.DaemonSet(), conditions)
 	if err == nil {
 		o.ExpectUpdate(stored)
 	}
 	return err
+}
+
+// patchAttempts limits the patches of one sync. The DaemonSet controller writes the status often during an update.
+const patchAttempts = 5
+
+// patchConditions writes the conditions only to the generation of ds. The API server can compare only the resource version,
+// which each write of the status changes too.
+func (s *syncer) patchConditions(ctx context.Context, ds *appsv1.DaemonSet, conditions []appsv1.DaemonSetCondition) (*appsv1.DaemonSet, error) {
+	client, ok := s.client.(VersionedClient)
+	if !ok {
+		return s.client.PatchConditions(ctx, refTo(ds), conditions)
+	}
+	for attempt, version := 1, ds.ResourceVersion; ; attempt++ {
+		stored, err := client.PatchConditionsAt(ctx, refTo(ds), version, conditions)
+		if !apierrors.IsConflict(err) || attempt == patchAttempts {
+			return stored, err
+		}
+		live, readErr := client.GetDaemonSet(ctx, kube.KeyOf(ds))
+		if readErr != nil || live.UID != ds.UID || live.Generation != ds.Generation {
+			return nil, errors.Join(err, readErr)
+		}
+		version = live.ResourceVersion
+	}
 }
 
 func refTo(ds *appsv1.DaemonSet) daemonset.Ref {

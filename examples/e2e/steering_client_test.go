@@ -49,6 +49,7 @@ func TestSteeringClient(t *testing.T) {
 			}
 			assert.Len(t, ds.Status.Conditions, 2)
 			assert.Equal(t, corev1.ConditionFalse, condition(ds, "A").Status)
+			checkVersioned(s, admin.(steering.VersionedClient), ref, ds)
 			ref.UID = "other"
 			_, err := admin.PatchConditions(s.ctx, ref, ds.Status.Conditions)
 			assert.True(t, apierrors.IsConflict(err), "a recreated DaemonSet: %v", err)
@@ -66,4 +67,16 @@ func TestSteeringClient(t *testing.T) {
 			assert.EqualValues(t, node.UID, node.Labels["gate"])
 		})
 	}
+}
+
+func checkVersioned(s *fixture, c steering.VersionedClient, ref daemonset.Ref, ds *appsv1.DaemonSet) {
+	s.t.Helper()
+	conditions := []appsv1.DaemonSetCondition{{Type: "A", Status: corev1.ConditionTrue}}
+	changed := s.change(image("v2"))
+	_, err := c.PatchConditionsAt(s.ctx, ref, ds.ResourceVersion, conditions)
+	assert.True(s.t, apierrors.IsConflict(err), "a changed DaemonSet: %v", err)
+	stored, err := c.PatchConditionsAt(s.ctx, ref, changed.ResourceVersion, conditions)
+	require.NoError(s.t, err)
+	assert.Len(s.t, stored.Status.Conditions, 2)
+	assert.Equal(s.t, corev1.ConditionTrue, condition(stored, "A").Status)
 }
