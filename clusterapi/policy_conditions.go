@@ -3,6 +3,7 @@ package clusterapi
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -26,6 +27,7 @@ func (a *applier) report() ([]appsv1.DaemonSetCondition, []daemonset.Event) {
 	conditions, announced := a.plan.Rollout.Report(ds, a.now)
 	switch {
 	case a.plan.Rollout == nil:
+		a.awaitHandBack(conditions)
 		return conditions, events
 	case a.acted():
 		repeatsPhase := func(e daemonset.Event) bool { return e.Reason == string(a.plan.Rollout.Phase) }
@@ -34,6 +36,20 @@ func (a *applier) report() ([]appsv1.DaemonSetCondition, []daemonset.Event) {
 		return a.withdrawRolledOut(FailedRecord, "The update is not complete, and its record is not stored yet."), events
 	}
 	return nil, events
+}
+
+// awaitHandBack requests another sync if the report will change without an event, as it does after a program has stopped steering.
+func (a *applier) awaitHandBack(conditions []appsv1.DaemonSetCondition) {
+	if len(a.daemonSet.Status.Conditions) == 0 {
+		return
+	}
+	const wait = time.Minute // see daemonset.Rollout.Report
+	ds := *a.daemonSet
+	ds.Status.Conditions = slices.Clone(ds.Status.Conditions)
+	mergeConditions(&ds.Status, conditions)
+	if later, _ := a.plan.Rollout.Report(&ds, a.now.Add(wait)); len(later) > 0 {
+		a.result.requeueWithin(wait)
+	}
 }
 
 // withdrawRolledOut returns a false condition RolledOut if the DaemonSet has a true one.

@@ -133,5 +133,19 @@ func (o Options) complete(read func(*appsv1.DaemonSet) (rollout.Policy, error)) 
 // selects reports whether the program steers the DaemonSet, or must still hand it back.
 func (s *syncer) selects(ds *appsv1.DaemonSet) bool {
 	program, steered := steer.SteeredBy(ds)
-	return s.steers(ds) || steered && (program == s.Program || s.Program != "" && ds.Annotations[steer.ProgramAnnotation] == s.Program)
+	if s.steers(ds) || steered && (program == s.Program || s.Program != "" && ds.Annotations[steer.ProgramAnnotation] == s.Program) {
+		return true
+	}
+	// A controller that sets the condition to false leaves the name, because it cannot release the nodes of a Gate.
+	return s.Program != "" && conditionOf(ds, steer.Steered).Message == s.Program
+}
+
+// conditionOf returns an empty condition if the DaemonSet lacks the type.
+func conditionOf(ds *appsv1.DaemonSet, t appsv1.DaemonSetConditionType) appsv1.DaemonSetCondition {
+	for _, c := range ds.Status.Conditions {
+		if c.Type == t {
+			return c
+		}
+	}
+	return appsv1.DaemonSetCondition{}
 }

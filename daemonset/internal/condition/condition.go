@@ -19,10 +19,18 @@ const (
 	Recorded appsv1.DaemonSetConditionType = "Recorded"
 	// HandedBack is the reason of all its conditions after a hand-back.
 	HandedBack = "HandedBack"
+	// MovedToController is the reason of Steered and Recorded once the DaemonSet controller follows the policy itself.
+	MovedToController = "MovedToController"
 )
 
 // MissedUpdates reports whether steering has handed the DaemonSet back, and has stored no record since.
 func MissedUpdates(ds *appsv1.DaemonSet) bool { return Of(ds, Recorded).Reason == HandedBack }
+
+// WasLastSteered reports whether a program has steered the DaemonSet, and no controller has followed its policy since.
+func WasLastSteered(ds *appsv1.DaemonSet) bool {
+	c := Of(ds, Steered)
+	return c.Type != "" && c.Reason != MovedToController
+}
 
 // Of returns a condition of the DaemonSet, or an empty one.
 func Of(ds *appsv1.DaemonSet, t appsv1.DaemonSetConditionType) appsv1.DaemonSetCondition {
