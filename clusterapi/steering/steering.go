@@ -52,6 +52,10 @@ type Options struct {
 	// Program names the program in the condition Steered, so that other programs leave its DaemonSets alone. It must be the same
 	// for all replicas and versions, and differ from that of all other programs. The adapters refuse an empty name.
 	Program string
+	// WasNamed reports whether an earlier process of this program can have had another name. The program continues under such
+	// a name for a minute, in which that process can end, and then writes its own name. If the other process still runs, both
+	// stop with the phase OtherProgram. If WasNamed is nil, each other name is another program.
+	WasNamed func(program string) bool
 	// Gate prepares each node before its update, and releases it afterwards. If it is nil, only a gate of the policy applies.
 	// A policy cannot have both.
 	Gate Gate
@@ -133,7 +137,7 @@ func (o Options) complete(read func(*appsv1.DaemonSet) (rollout.Policy, error)) 
 // selects reports whether the program steers the DaemonSet, or must still hand it back.
 func (s *syncer) selects(ds *appsv1.DaemonSet) bool {
 	program, steered := steer.SteeredBy(ds)
-	if s.steers(ds) || steered && (program == s.Program || s.Program != "" && ds.Annotations[steer.ProgramAnnotation] == s.Program) {
+	if s.steers(ds) || steered && (program == s.Program || s.Program != "" && ds.Annotations[steer.ProgramAnnotation] == s.Program) || s.hasFormerName(ds) {
 		return true
 	}
 	// A controller that sets the condition to false leaves the name, because it cannot release the nodes of a Gate.

@@ -28,6 +28,7 @@ type syncer struct {
 	steers      func(*appsv1.DaemonSet) bool
 	dryRun      bool
 	permissions sync.Map // the permission by the key of the DaemonSet
+	renames     sync.Map // the rename by the key of the DaemonSet
 }
 
 // decision is what one sync does.
@@ -60,6 +61,7 @@ func (s *syncer) Sync(ctx context.Context, key types.NamespacedName) (clusterapi
 	})
 	if result.NotFound {
 		s.permissions.Delete(key)
+		s.renames.Delete(key)
 		return result, s.report(ctx, key, nil)
 	}
 	if failed := (*clusterapi.ApplyError)(nil); errors.As(err, &failed) && failed.Verb == clusterapi.UpdateRevision {
@@ -91,7 +93,7 @@ func (s *syncer) decide(ctx context.Context, o *clusterapi.Observation) (decisio
 	if !options.Record {
 		plan.NextChange = kube.Earlier(plan.NextChange, o.Now().Add(reviewInterval)) // no event reports a new permission
 	}
-	next := decision{Decision: steer.Decide(ds, plan, o.Now(), options)}
+	next := decision{Decision: s.decideAsSuccessor(ds, &plan, o.Now(), options)}
 	if s.Gate != nil && next.Phase != steer.OtherProgram {
 		next.gate = s.gateNodes(o.Snapshot(), &next.Plan)
 	}
@@ -131,6 +133,7 @@ func (s *syncer) writeConditions(ctx context.Context, o *clusterapi.Observation,
 	stored, err := s.patchConditions(ctx, o.DaemonSet(), conditions)
 	if err == nil {
 		o.ExpectUpdate(stored)
+		s.noteOwnName(stored)
 	}
 	return err
 }

@@ -75,7 +75,7 @@ func TestSteerConflict(t *testing.T) {
 	s.createSteered("")
 	runSteer(t, plane, "-second", "--leader-elect=false")
 	message := s.waitForPhase(steer.OtherProgram)
-	assert.Contains(t, message, "kube-system/daemonplan-steer and daemonplan-steer")
+	assert.Contains(t, message, "daemonplan-steer and kube-system/daemonplan-steer", "the second program writes its name, and the first one objects")
 	s.waitForEvent(string(steer.OtherProgram))
 	s.change(image("v2"))
 	s.waitUntilIdle()

@@ -3,6 +3,7 @@ package program
 
 import (
 	"context"
+	"strings"
 
 	"github.com/daemonplan/daemonplan/clusterapi/clientgo"
 	"github.com/daemonplan/daemonplan/clusterapi/steering"
@@ -32,22 +33,26 @@ The program deletes outdated pods, and kube-controller-manager creates their rep
 
 // steerer configures steering, and shows its results.
 type steerer struct {
-	options steer.Options
-	phases  *prometheus.GaugeVec
+	options  steer.Options
+	wasNamed func(program string) bool
+	phases   *prometheus.GaugeVec
 }
 
 func (s *steerer) configure(cfg *clientgo.Config) {
 	s.options = steer.Options{Plan: cfg.Driver.Options, Program: cfg.Name}
+	name := cfg.Name
+	s.wasNamed = func(program string) bool { return strings.HasSuffix(program, "/"+name) } // with the default lease, in any namespace
 	switch {
 	case cfg.Driver.DryRun:
 		s.options.Program = "" // another program can steer the DaemonSets at the same time
 	case cfg.Leader != nil:
 		s.options.Program = cfg.Leader.Namespace + "/" + cfg.Leader.Name
+		s.wasNamed = func(program string) bool { return program == name } // without leader election
 	}
 	cfg.Driver.Select, cfg.Driver.NoPodEvents = hasPolicy, true
 	cfg.Driver.PermissionHint = "If a permission is missing, apply the role daemonplan-steer-methods: examples/steer/manifests/optional/methods.yaml"
 	cfg.Collectors = append(cfg.Collectors, s.phases)
-	options := steering.Options{Program: s.options.Program, Report: s.showPhase}
+	options := steering.Options{Program: s.options.Program, WasNamed: s.wasNamed, Report: s.showPhase}
 	cfg.WrapSyncer, _ = steering.Configure(&cfg.Driver, &clientgo.API{Client: cfg.Client}, options) // Select is set, and Owner is not
 }
 
@@ -74,6 +79,9 @@ func (s *steerer) plan(snapshot daemonset.Snapshot, _ daemonset.Options) (daemon
 			return plan, nil
 		}
 		return steer.HandBack(ds, snapshot.Now).Plan, nil
+	}
+	if former, _ := steer.SteeredBy(ds); options.Program != "" && s.wasNamed(former) && ds.Annotations[steer.ProgramAnnotation] == "" {
+		options.Program = former
 	}
 	options.Record = steer.OptionsFor(ds, options.Plan).Record
 	next, err := steer.Next(snapshot, options)
