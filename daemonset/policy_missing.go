@@ -56,8 +56,10 @@ func lackedPodBefore(r *rollout.Record, node string) bool {
 // would let each release whose pods are refused take the daemon from another node.
 func (a *attempt) releaseCanHaveTakenPods(r *rollout.Record) bool {
 	switch last := &a.records.newest; {
-	case a.records.holder == nil || a.wasUnwatched(): // an update without a policy can have run since the revision exists, or before
-		return a.now.Sub(r.Started) > pulls.Grace || a.hasPod(func(p *pod) bool { return hashOf(p.obj.Labels) != r.Stable })
+	case a.now.Sub(r.Started) > pulls.Grace: // this release has run without a policy, or has lost its record
+		return true
+	case a.records.holder == nil || a.wasUnwatched(): // only the pods can show an earlier update
+		return a.hasPod(func(p *pod) bool { return hashOf(p.obj.Labels) != r.Stable })
 	case last.Stable == "": // a first install replaces no pod
 		return false
 	case last.Undoing: // a trusted template gets no pod there either, and findSuspects keeps these nodes in the budget

@@ -9,17 +9,14 @@ func (s *observed) isBeingDeleted() bool { return s.exists() && s.Object.Deletio
 // isEndedByDeletion reports whether the node is being deleted, and it or its updated pod has stopped working only since then.
 // A release can also cause the deletion, so each earlier problem still counts.
 func (s *observed) isEndedByDeletion() bool {
-	switch {
-	case s.exists() && !s.isBeingDeleted():
+	if !s.isBeingDeleted() {
 		return false
+	}
+	switch deleted := s.Object.DeletionTimestamp.Time; {
 	case inSet(s.attempt.Record.Failed, s.digest), s.isTolerated():
 		return false
 	case s.updated != nil && keepsRestarting(s.updated.Object): // such a pod does not show when its crashes began
 		return false
-	case !s.exists(): // the pod stays a little longer, and only Record.Sick remembers that its failure is no fault of the release
-		return s.updated != nil && !s.updated.ready() && s.wasSick()
-	}
-	switch deleted := s.Object.DeletionTimestamp.Time; {
 	case s.updated != nil && !s.updated.ready() && ReadyChanged(s.updated.Object).Before(deleted):
 		return false
 	case s.isDown():

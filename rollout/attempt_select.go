@@ -126,6 +126,14 @@ func (t *Totals) workingNodesWait() bool {
 	return t.needStep(LimitTurn)
 }
 
+// missingPods returns how many nodes get a pod in their turn; see Node.Missing.
+func (t *Totals) missingPods() (nodes int) {
+	for _, b := range t.buckets {
+		nodes += b.steps[LimitMissing]
+	}
+	return nodes
+}
+
 // needStep reports whether some node needs a step with one of the limits.
 func (t *Totals) needStep(limits ...Limit) bool {
 	return slices.ContainsFunc(t.buckets, func(b *bucket) bool {

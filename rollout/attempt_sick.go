@@ -24,6 +24,8 @@ func (s *observed) wasSick() bool { return inSet(s.attempt.Record.Sick, s.digest
 func (s *observed) showsSickness() bool {
 	r := &s.attempt.Record
 	switch {
+	case s.lackedPodBefore():
+		return s.isCreateLate()
 	case r.hasPodOutage(): // an outage would make working nodes sick, and so excuse a bad release there
 		return false
 	case !s.works(): // no pod works on a node that is down, so that alone shows nothing
@@ -32,8 +34,6 @@ func (s *observed) showsSickness() bool {
 		return !s.newPod.staysFine() && s.hasPodFromBeforeAttempt() && (s.isAtLeast(s.timelineOf(s.updated, asOld), podFailing) || s.flaps())
 	case s.outdated != nil:
 		return s.oldPodShowsSickness()
-	case s.lackedPodBefore():
-		return s.isCreateLate()
 	}
 	// A pod that does not terminate keeps any new pod away. If the attempt has deleted it, the node is overdue instead.
 	return slices.ContainsFunc(s.Pods, func(p Pod) bool { return p.deletedAt().Before(r.Started) && s.terminatesTooLong(p) })

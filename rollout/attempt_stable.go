@@ -57,6 +57,8 @@ func (t *Totals) trialPhase(a *Attempt) Phase {
 		return t.openStageTrialPhase(a)
 	case pace.Reason == Paused, pace.Reason == PartitionReached: // the user has yet to let the release go to all nodes
 		return Phase(pace.Reason)
+	case t.inWindow.Partition > 0 && t.inWindow.Reason == PartitionReached: // a closed window does not end that
+		return Phase(PartitionReached)
 	case pace.Partition == AllNodes && pace.Until.IsZero():
 		// The update is stopped without an end, as with an invalid policy, whose stages are unknown. A closed window has
 		// an end, and only says when nodes may start.

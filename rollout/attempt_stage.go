@@ -34,7 +34,7 @@ func (s *weighed) standing(c completion) standing { //nolint:cyclop // one list 
 	switch baked := s.hasBaked(c); {
 	case !s.isInOpenStage():
 		return notMember
-	case s.evidence == stillSick:
+	case s.evidence == stillSick && s.exists():
 		return sickMember
 	case s.part == noPart || s.evidence.isExcuse():
 		return notMember

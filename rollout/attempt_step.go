@@ -60,6 +60,8 @@ func (s *weighed) limitBeforeTurn() Limit {
 		return LimitTurn
 	case s.unreachable(): // the delete would not finish
 		return LimitTurn
+	case s.oldPodFlaps() && !s.flapsInBudget(): // the pod works part of the time, and keeps no other node waiting
+		return LimitTurn
 	case s.yieldsGate(): // it would take the place of a node that can get a request
 		return LimitTurn
 	case s.held: // its gate waits for a working pod, and no other node may get a request

@@ -136,8 +136,8 @@ func (a *advance) roundsUp() bool {
 // isExcusedFailure reports whether the update does not work on a sick or tolerated node. The entry is that for Record.Tolerated.
 func (s *weighed) isExcusedFailure(tolerated entry) bool {
 	switch {
-	case s.evidence == stillSick:
-		return true
+	case s.evidence == stillSick: // nobody can repair a removed node
+		return s.exists()
 	case s.isDown() && s.isUntouched(): // this says nothing about the daemon
 		return false
 	}

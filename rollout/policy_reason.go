@@ -62,6 +62,6 @@ const (
 	NodeLost Reason = "NodeLost"
 	// StuckTerminating means that the pod still exists a deadline after its grace period, so the node gets no new one.
 	StuckTerminating Reason = "StuckTerminating"
-	// Flapping means that the node or its updated pod loses its readiness again and again, before the pod is available and has baked.
+	// Flapping means that the node or its updated pod loses its readiness again and again, which keeps the update waiting.
 	Flapping Reason = "Flapping"
 )

@@ -13,12 +13,16 @@ func (t *Totals) Pace() Pace { return t.pace }
 
 // readPace asks the policy for its pace. An attempt can stop the update, whatever that pace is.
 func (t *Totals) readPace(in *Input) {
-	t.pace = Pace{}
+	t.pace, t.inWindow = Pace{}, Pace{}
 	if in.Policy.Update != nil {
 		progress := t.progress
 		progress.Attempt = in.Attempt
 		t.pace = in.Policy.Update(progress, in.Now)
 		t.pace.Reason = cmp.Or(t.pace.Reason, PartitionReached)
+		if t.pace.Reason == OutsideWindow { // the window hides a partition
+			t.inWindow = in.Policy.Update(progress, t.pace.Until)
+			t.inWindow.Reason = cmp.Or(t.inWindow.Reason, PartitionReached)
+		}
 	}
 	if in.Attempt != nil {
 		t.stopIfFailed(in.Attempt)

@@ -64,6 +64,7 @@ func TestAffectsPlacement(t *testing.T) {
 func TestChangesThatOnlyPoliciesRead(t *testing.T) {
 	for name, held := range map[string]*corev1.Node{
 		"annotation": newNode(func(n *corev1.Node) { n.Annotations = map[string]string{"hold": "yes"} }),
+		"deletion":   newNode(func(n *corev1.Node) { n.DeletionTimestamp = &metav1.Time{Time: time.Unix(1, 0)} }),
 		"cordon":     newNode(func(n *corev1.Node) { n.Spec.Unschedulable = true }),
 	} {
 		steering := events.NewDaemonSetIndex(daemonset.Options{Steer: true})

@@ -26,6 +26,7 @@
 //
 // Every large cluster has nodes on which the daemon does not work, whatever the release. A ready node is sick if its stable pod was
 // broken, or did not fit, before the update touched it. A broken new pod there is no failure, but losing the node for a deadline is.
+// So is a node that had no pod when the attempt began, and still has none a minute later, unless an unfinished release took the pod.
 // During an undo, a node is also sick if both versions are broken there, while the undo works on another node.
 // If only the undo has failed there, the node is sick in the next attempt, but uses the budget until a new pod works elsewhere.
 //
@@ -64,10 +65,12 @@
 //   - StuckTerminating: the old pod still exists a deadline after its grace period, and after the last change of the node's
 //     readiness. If the node is down, the reason is NodeLost.
 //   - Flapping: the pod or its node became ready again, and its readiness changed once more a deadline later. The pod was not
-//     available and baked in between. The first deadline of a pod does not count, so this takes at least two.
-//   - CauseUnclear: old pods fail too, and the updated pod has not been ready once in two deadlines.
+//     available and baked in between, or such pods kept the budget full all that time. The first deadline of a pod does not count.
+//   - CauseUnclear: old pods fail too, and the updated pod has not worked for two deadlines.
+//   - PodNotCreated: with maxFailed, an undo has created no pod on the node for a deadline.
 //
-// An old pod that flaps in this way counts as broken if it blocks the update. If it is a stable pod, its node is sick.
+// An old pod that flaps in this way counts as broken if it blocks the update. If it is a stable pod, its node is sick, until the
+// pod has been ready for a deadline.
 //
 // # The stable revision
 //

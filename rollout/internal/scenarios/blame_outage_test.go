@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset/status"
@@ -34,14 +35,22 @@ func TestUpdateWaitsWhileOldPodsFailToo(t *testing.T) {
 					l.release("v2")
 					l.run(3 * time.Minute)
 					l.crashOn(func(string, string) bool { return true })
-					l.run(30 * time.Minute)
+					l.run(10 * time.Minute)
 					l.requirePhase("CanaryIncomplete", "Old pods have begun to fail", "kubectl dsplan abort")
-					require.Equal(t, rollout.CauseUnclear, l.plan.Rollout.Reason)
-					require.Equal(t, []string{"n00"}, l.nodesWith("v2"))
 					require.Empty(t, l.stalled)
 
+					l.run(20 * time.Minute) // the release can have broken the old pods too
+					l.requirePhase(rollout.ProgressDeadlineExceeded, "such as a ConfigMap", "kubectl dsplan abort")
+					require.True(t, l.plan.Rollout.Stalled)
+					require.False(t, l.rollback)
+					require.Equal(t, rollout.CauseUnclear, l.plan.Rollout.Reason)
+					require.Equal(t, []string{"n00"}, l.nodesWith("v2"))
+
 					l.crashOn(func(_, image string) bool { return bad && image == "v2" })
-					l.run(25 * time.Minute)
+					l.run(6 * time.Minute)
+					require.False(t, l.plan.Rollout.Stalled)
+					l.stalled = nil
+					l.run(19 * time.Minute)
 					if require.Equal(t, bad, l.rollback); !bad {
 						l.requireUnattended("")
 					}
@@ -298,4 +307,17 @@ func TestStablePodsThatFailAtTheirStartExcuseNoCanary(t *testing.T) {
 	statuses["n00"] = "crash"
 	l.run(time.Minute)
 	require.True(t, l.rollback)
+}
+
+// Each node is ready again after 20 seconds, so the new pods of a zone have almost the same age. Such a loss looks like a release that
+// takes down one pool. With minReadySeconds, the ages differ.
+func TestZoneThatIsLostWithTheLastPod(t *testing.T) {
+	for minReadySeconds, rollback := range map[int32]bool{0: true, 60: false} {
+		l := newTimeline(t, 6, 1, production)
+		l.edit(func(ds *appsv1.DaemonSet) { ds.Spec.MinReadySeconds = minReadySeconds })
+		l.release("v2")
+		l.runUntil(6)
+		l.cutOff([]string{"n02", "n05"}, 10*time.Minute)
+		require.Equal(t, rollback, l.rollback, minReadySeconds)
+	}
 }

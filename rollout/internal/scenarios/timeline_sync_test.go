@@ -159,7 +159,7 @@ func (l *timeline) runStockController() {
 
 func (l *timeline) applyPods(plan daemonset.Plan) {
 	for _, c := range plan.Creates {
-		if l.changed = true; !l.noPods { // a controller repeats a refused create
+		if l.changed = true; !l.noPods && (l.refuses == nil || !l.refuses(c.Node, plan.Pod(c))) { // a controller repeats a refused create
 			p := plan.Pod(c).DeepCopy()
 			p.Name = fmt.Sprintf("agent-%05d", l.serial)
 			l.create(p, c.Node)

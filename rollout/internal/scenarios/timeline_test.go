@@ -42,13 +42,14 @@ type timeline struct {
 	serial  int  // the last resource version
 	changed bool // whether the controller must plan again
 
-	status        func(*corev1.Pod) string           // see runContainer
-	pull          func(*corev1.Pod) corev1.PodStatus // of pull pods
-	noPods        bool                               // whether the API server refuses the pods of the DaemonSet
-	noPulls       bool                               // whether it refuses pull pods
-	stuck         string                             // the node whose pods never terminate
-	gateIsDown    bool                               // whether the program behind the gate does nothing
-	keepsRejected bool                               // whether the deploy tool keeps a rejected template; otherwise it returns to v1
+	status        func(*corev1.Pod) string              // see runContainer
+	pull          func(*corev1.Pod) corev1.PodStatus    // of pull pods
+	noPods        bool                                  // whether the API server refuses the pods of the DaemonSet
+	refuses       func(node string, p *corev1.Pod) bool // whether it refuses single ones; usually nil
+	noPulls       bool                                  // whether it refuses pull pods
+	stuck         string                                // the node whose pods never terminate
+	gateIsDown    bool                                  // whether the program behind the gate does nothing
+	keepsRejected bool                                  // whether the deploy tool keeps a rejected template; otherwise it returns to v1
 
 	plan     daemonset.Plan // the last one
 	writes   []write        // of all plans

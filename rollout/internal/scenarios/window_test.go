@@ -30,7 +30,7 @@ func TestClosedWindowKeepsItsPromise(t *testing.T) {
 		{"canary that has passed", "canary: {nodes: 1}", nothing, promise},
 		{"approved canary", "canary: {nodes: 1}, approval: manual", (*timeline).approve, promise},
 		{"partition", "partition: 2", nothing, "lower its partition"},
-		{"approval", "canary: {nodes: 1}, approval: manual", nothing, "approved-revision="},
+		{"approval", "canary: {nodes: 1}, approval: manual", nothing, "dsplan approve"},
 		{"long bake", "canary: {nodes: 1}, bakeTime: 10h", nothing, "baking until"},
 		{"broken pod", "", func(l *timeline) { l.crashOn(func(_, image string) bool { return image == "v2" }) }, "fails or has crashed"},
 		{"node that is down", "", func(l *timeline) { l.setNode(l.nodesWith("v2")[0], corev1.ConditionUnknown) }, "can still wait"},
@@ -132,4 +132,17 @@ func TestWindowNamesItsTimes(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestClosedWindowDoesNotHidePartition(t *testing.T) {
+	l := newTimeline(t, 3, 1, "partition: 2")
+	l.release("v2")
+	l.runUntil(1)
+	l.setPolicy(`partition: 1, window: {start: "12:40", end: "12:20"}`)
+	l.removeNode("n01")
+	l.removeNode("n02")
+	l.join("n03")
+	l.run(25 * time.Minute)
+	l.requirePhase(rollout.Phase(rollout.PartitionReached))
+	require.NotEqual(t, l.plan.Revision.Hash, l.plan.Rollout.Stable)
 }
