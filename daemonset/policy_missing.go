@@ -35,7 +35,8 @@ func (a *attempt) findMissing(r *rollout.Record) map[string]time.Time {
 	var missing map[string]time.Time
 	canBeDamage := a.releaseCanHaveTakenPods(r)
 	for _, n := range a.withoutStablePod(r) {
-		if len(missing) == maxMissing || canBeDamage && !lackedPodBefore(&a.records.newest, n.name) {
+		joinedLater := n.obj.CreationTimestamp.After(r.Started)
+		if len(missing) == maxMissing || joinedLater || canBeDamage && !awaitedBefore(&a.records.newest, n.name) {
 			continue
 		}
 		if missing == nil {
@@ -46,8 +47,8 @@ func (a *attempt) findMissing(r *rollout.Record) map[string]time.Time {
 	return missing
 }
 
-// lackedPodBefore reports whether a node has been without its pod since before the attempt of a record.
-func lackedPodBefore(r *rollout.Record, node string) bool {
+// awaitedBefore reports whether a node has been without its pod since before the attempt of a record.
+func awaitedBefore(r *rollout.Record, node string) bool {
 	since, listed := r.Awaited[node]
 	return listed && since.Before(r.Started)
 }
@@ -56,7 +57,7 @@ func lackedPodBefore(r *rollout.Record, node string) bool {
 // would let each release whose pods are refused take the daemon from another node.
 func (a *attempt) releaseCanHaveTakenPods(r *rollout.Record) bool {
 	switch last := &a.records.newest; {
-	case a.now.Sub(r.Started) > pulls.Grace: // this release has run without a policy, or has lost its record
+	case a.now.Sub(r.Started) >= pulls.Grace: // this release has run without a policy, or has lost its record
 		return true
 	case a.records.holder == nil || a.wasUnwatched(): // only the pods can show an earlier update
 		return a.hasPod(func(p *pod) bool { return hashOf(p.obj.Labels) != r.Stable })
@@ -94,8 +95,13 @@ func (a *attempt) updatesWithout(n *node) bool {
 	if len(n.pods) > 0 {
 		return false
 	}
-	since, awaited := a.state.Record.Awaited[n.name]
-	return n.outcome.update.Terms().Exempt || awaited && !a.now.Before(since.Add(a.deadline()))
+	r := &a.state.Record
+	since, awaited := r.Awaited[n.name]
+	patience := a.deadline()
+	if awaitedBefore(r, n.name) { // as in package rollout, whose timer therefore covers this time
+		since, patience = r.Started, min(pulls.Grace, patience)
+	}
+	return n.outcome.update.Terms().Exempt || awaited && !a.now.Before(since.Add(patience))
 }
 
 // needsPod reports whether the node should run a pod, and has none at all.

@@ -94,8 +94,8 @@ func (a *attempt) triesAgain(n *node) bool {
 
 // pullWaitTimer returns when the age of an entry in Record.PullWaits changes the plan, on a node without a pull pod.
 func (a *attempt) pullWaitTimer() (t timer) {
-	for name, wait := range a.state.Record.PullWaits {
-		n := a.index[name]
+	for _, name := range listedNodes(a.state.Record.PullWaits) {
+		n, wait := a.index[name], a.state.Record.PullWaits[name]
 		if n == nil || !n.hasOutdatedPod() || a.pullOn(n) != nil {
 			continue
 		}

@@ -19,7 +19,7 @@ func forgetFailures(r *rollout.Record) {
 	r.Failed, r.Failures = nil, nil
 	// Creates and pulls get a new deadline.
 	r.Awaited, r.PullWaits = maps.Clone(r.Awaited), nil
-	maps.DeleteFunc(r.Awaited, func(node string, _ time.Time) bool { return !lackedPodBefore(r, node) })
+	maps.DeleteFunc(r.Awaited, func(node string, _ time.Time) bool { return !awaitedBefore(r, node) })
 }
 
 // beginsRetry reports whether an order that is not stored yet has ended the rejection of the running attempt.

@@ -15,7 +15,7 @@ func (s *observed) expectsPod() bool {
 	switch {
 	case s.attempt.Rules.MaxFailed == nil, s.terms.Exempt: // no failure would count
 		return false
-	case !s.attempt.replacesPods():
+	case !s.attempt.replacesPods() && !s.wasSick(): // a sick node stays left out after the update
 		return false
 	case !s.works(), !s.canGetPod(): // the node is the cause
 		return false
@@ -33,8 +33,10 @@ func (s *weighed) isWithoutPod() bool {
 	switch {
 	case len(s.Pods) == 0 && s.exists() && s.attempt.Record.awaitedBefore(s.Name): // whatever the stage, and even while it is down
 		return true
-	case len(s.Pods) > 0 || !s.expectsPod() || s.isExempt():
+	case len(s.Pods) > 0 || !s.expectsPod():
 		return false
+	case s.isExempt(): // a sick node is left out only for as long as the record lists it
+		return s.evidence == stillSick && s.isCreateLate()
 	case !s.Missing: // without Rules.KeepStable, every new pod is updated
 		return true
 	case s.Role == OnlyCurrent: // the pace can delay a first pod, so its wait begins only with a planned create
@@ -68,7 +70,7 @@ func (s *observed) isCreateLate() bool {
 	case !awaited, s.gotPodSince(since):
 		return false
 	case s.lackedPodBefore(): // an ordinary replacement has appeared by then
-		return s.hasCome(s.attempt.Record.Started.Add(min(pulls.Grace, s.deadline())))
+		return s.hasLasted(s.attempt.Record.Started, min(pulls.Grace, s.deadline()))
 	case !s.expectsPod():
 		return false
 	case s.outdated != nil && s.attempt.Rules.Method != Method{}: // records of older programs also list nodes that wait for a pull pod
@@ -105,23 +107,26 @@ func (t *Totals) Await(in *Input, r Record, starting []string) Record {
 	}
 	follows := limit != nil && in.Attempt.replacesPods()
 	r.Awaited = map[string]time.Time{}
-	followed := 0 // the listed nodes that have lost their pod during the attempt
+	followed := 0 // the listed nodes that can fail
 	for _, name := range slices.Sorted(maps.Keys(last.Awaited)) {
 		_, waits := t.withoutPod.reasons[name]
 		switch {
 		case waits && last.awaitedBefore(name):
 			r.Awaited[name] = last.Awaited[name]
-		case follows && (waits || slices.Contains(starting, name)):
+		case waits, follows && slices.Contains(starting, name):
 			r.Awaited[name] = last.Awaited[name]
-			followed++
+			followed += toInt(!inSet(r.Sick, DigestOf(name)))
 		}
 	}
 	if !follows || followed == 0 && in.Now.Before(r.LastAwaited.Add(limit.Deadline)) {
 		return r
 	}
-	now := recordTime(in.Now)
+	now, enough := recordTime(in.Now), limit.Pods
+	if !in.Attempt.onTrial() { // no number of failures stops an undo, so it must know each failing create
+		enough = maxAwaited
+	}
 	for _, name := range slices.Concat(t.withoutPod.sorted(), starting) {
-		if _, listed := r.Awaited[name]; !listed && followed < limit.Pods && len(r.Awaited) < maxAwaited {
+		if _, listed := r.Awaited[name]; !listed && followed < enough && len(r.Awaited) < maxAwaited {
 			r.Awaited[name], r.LastAwaited = now, now
 			followed++
 		}

@@ -66,11 +66,11 @@ func (a *advance) placesOf(o *classOrder, n *policyResult) (places [numClasses]u
 		class   canaryClass
 		matches bool
 	}{
+		{startedNode, n.isIn(flappingSpares) || n.isIn(flappingMembers)}, // it would get the release before any other canary
 		{deletedNode, n.merits.isBeingDeleted},
 		{newNode, n.merits.isNew},
 		{startedNode, n.merits.started},
-		{startedNode, n.isIn(unavailableSuspects) && a.budgetIsFull()},   // no working node can update before it
-		{startedNode, n.isIn(flappingSpares) || n.isIn(flappingMembers)}, // the same
+		{startedNode, n.isIn(unavailableSuspects) && a.budgetIsFull()}, // no working node can update before it
 		{sickNode, n.entries[inSick] == stays},
 		{unlistedSickNode, n.entries[inSick] == joins},
 		{lastFailureNode, n.merits.failedBefore && !getsHotfixFirst},

@@ -13,7 +13,7 @@ func (s *observed) isEndedByDeletion() bool {
 		return false
 	}
 	switch deleted := s.Object.DeletionTimestamp.Time; {
-	case inSet(s.attempt.Record.Failed, s.digest), s.isTolerated():
+	case inSet(s.attempt.Record.Failed, s.digest), s.isTolerated(), s.isSuspect():
 		return false
 	case s.updated != nil && keepsRestarting(s.updated.Object): // such a pod does not show when its crashes began
 		return false
@@ -23,4 +23,10 @@ func (s *observed) isEndedByDeletion() bool {
 		return !s.downSince().Before(deleted)
 	}
 	return !s.updated.ready() && s.isAtLeast(s.newPod, podExplained)
+}
+
+// wentDownBeforeDeletion reports whether a reached node was down already when its deletion began. It becomes a suspect, because its
+// Ready condition gets a new time when the machine ends.
+func (s *observed) wentDownBeforeDeletion() bool {
+	return s.reached && s.isBeingDeleted() && s.isDown() && s.downSince().Before(s.Object.DeletionTimestamp.Time)
 }

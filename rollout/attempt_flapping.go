@@ -16,7 +16,7 @@ import (
 func (a *advance) noteUnsteady() {
 	r, blocked := &a.next, a.unsteadyPodsBlockUpdate()
 	joining, staying := joins, a.countEntries(inUnsteady, stays)
-	if blocked {
+	if blocked { // a pod that is available again must stay listed until its next turn
 		staying += a.countEntries(inUnsteady, leaves)
 	}
 	if (blocked || a.oldPodsFillBudget()) && a.countEntries(inUnsteady, joins) == 0 {
@@ -51,13 +51,15 @@ func (a *advance) unsteadyPodsBlockUpdate() bool {
 	if a.nodes.count(unsteadyPods) == 0 || a.nodes.count(nodesAwaitingResult) > 0 {
 		return false
 	}
-	a.Select(a.in)
+	a.Select(a.in) // the plan selects again with the final record, before it takes a step
 	return a.selected == 0 && slices.Contains([]Reason{BudgetExhausted, TooManyUnavailable, GroupLimitReached}, a.firstWait())
 }
 
 // unsteadyEntry lists a node whose pod has become ready again. While unsteady pods block the update, each of them joins, and none leaves.
 func (s *weighed) unsteadyEntry() entry {
-	switch _, listed := s.firstFlap(); {
+	switch since, listed := s.firstFlap(); {
+	case listed && !s.lastChange().After(since) && (s.oldBroken || s.newBroken) && !s.becameReadyAgain(): // one long failure is no flapping
+		return absent
 	case listed:
 		return staysIf(s.waitsForAvailablePod() || (s.sick || s.isUntouched()) && s.flapsLately())
 	case s.becameReadyAgain():

@@ -2,19 +2,19 @@ package rollout
 
 import "slices"
 
-// This file finds the nodes on which the old pod does not terminate, or the updated one flaps.
+// This file finds the nodes on which the old pod does not terminate, an undo creates no pod, or the updated one flaps.
 
 // whyOverdue returns why the update makes no progress on the node, although no pod is broken. That needs a person, but no rollback.
 func (s *observed) whyOverdue() Reason {
 	switch {
+	case !s.onTrial && s.isCreateLate(): // a trusted revision does not fail for that; with surge, the node is not reached yet
+		return PodNotCreated
 	case !s.reached && !(s.worksWithNewPod() && s.hasPodFromBeforeAttempt()): // the pods that an undo keeps can use its budget
 		return ""
 	case s.sharesOutage(), s.isEvaluatedLater(): // the update waits for the end of the outage
 		return ""
 	case s.flaps() && s.waitsForAvailablePod():
 		return Flapping
-	case !s.onTrial && s.isCreateLate(): // a trusted revision does not fail for that
-		return PodNotCreated
 	case !s.hangs() || !slices.ContainsFunc(s.Pods, s.isPartOfUpdate):
 		return ""
 	case s.isDown():

@@ -6,6 +6,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/clusterapi"
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/internal/precondition"
 	appsv1 "k8s.io/api/apps/v1"
 	authorizationv1 "k8s.io/api/authorization/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -115,11 +116,7 @@ func (a *API) UpdateStatus(ctx context.Context, ds *appsv1.DaemonSet) (*appsv1.D
 // PatchConditions merges conditions into the status of the DaemonSet, by their type. It changes no other field, so it does not
 // conflict with another controller that writes the status.
 func (a *API) PatchConditions(ctx context.Context, ds daemonset.Ref, conditions []appsv1.DaemonSetCondition) (*appsv1.DaemonSet, error) {
-	return a.PatchConditionsAt(ctx, ds, "", conditions)
-}
-
-// PatchConditionsAt implements steering.VersionedClient.
-func (a *API) PatchConditionsAt(ctx context.Context, ds daemonset.Ref, resourceVersion string, conditions []appsv1.DaemonSetCondition) (*appsv1.DaemonSet, error) {
+	resourceVersion := precondition.Of(ctx)
 	metadata := map[string]any{"uid": ds.UID}
 	if resourceVersion != "" {
 		metadata["resourceVersion"] = resourceVersion

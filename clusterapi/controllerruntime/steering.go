@@ -6,6 +6,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/clusterapi"
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/internal/precondition"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -15,11 +16,7 @@ import (
 
 // PatchConditions implements steering.Client.
 func (a *API) PatchConditions(ctx context.Context, ref daemonset.Ref, conditions []appsv1.DaemonSetCondition) (*appsv1.DaemonSet, error) {
-	return a.PatchConditionsAt(ctx, ref, "", conditions)
-}
-
-// PatchConditionsAt implements steering.VersionedClient.
-func (a *API) PatchConditionsAt(ctx context.Context, ref daemonset.Ref, resourceVersion string, conditions []appsv1.DaemonSetCondition) (*appsv1.DaemonSet, error) {
+	resourceVersion := precondition.Of(ctx)
 	metadata := map[string]any{"uid": ref.UID}
 	if resourceVersion != "" {
 		metadata["resourceVersion"] = resourceVersion

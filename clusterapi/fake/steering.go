@@ -9,15 +9,12 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/internal/precondition"
 )
 
 // PatchConditions merges the conditions into the status of the DaemonSet.
 func (cl *Client) PatchConditions(ctx context.Context, ref daemonset.Ref, conditions []appsv1.DaemonSetCondition) (*appsv1.DaemonSet, error) {
-	return cl.PatchConditionsAt(ctx, ref, "", conditions)
-}
-
-// PatchConditionsAt implements steering.VersionedClient. For a [Fault], it is the call PatchConditions.
-func (cl *Client) PatchConditionsAt(ctx context.Context, ref daemonset.Ref, resourceVersion string, conditions []appsv1.DaemonSetCondition) (*appsv1.DaemonSet, error) {
+	resourceVersion := precondition.Of(ctx)
 	return call(ctx, cl, requestFor(PatchConditions, ref), func() (*appsv1.DaemonSet, error) {
 		ds, err := copied(cl.cluster.daemonSets.find(keyOfRef(ref), ref.UID, resourceVersion))
 		if err != nil {

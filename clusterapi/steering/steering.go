@@ -79,17 +79,6 @@ type Client interface {
 	RecordEvent(ctx context.Context, about daemonset.Ref, event daemonset.Event)
 }
 
-// VersionedClient is an optional interface of a [Client]. With it, conditions never reach another generation of the DaemonSet than
-// the one that they describe. Without it, a stale cache can mark a hotfix with the failure of the release before.
-// Both adapters and package fake implement it. Steering then does not call PatchConditions.
-type VersionedClient interface {
-	// PatchConditionsAt is PatchConditions, but returns a Conflict error unless the DaemonSet has this resource version.
-	// An empty version matches all versions.
-	PatchConditionsAt(ctx context.Context, ds daemonset.Ref, resourceVersion string, conditions []appsv1.DaemonSetCondition) (*appsv1.DaemonSet, error)
-	// GetDaemonSet is that of clusterapi.Reader. It reads from the API server.
-	GetDaemonSet(ctx context.Context, key types.NamespacedName) (*appsv1.DaemonSet, error)
-}
-
 // Configure changes the configuration of a Driver for steering. Create the Driver with it, and pass that to the returned function.
 // The result is the Syncer for a clusterapi.Runner.
 //

@@ -17,6 +17,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
 	"github.com/daemonplan/daemonplan/internal/kube"
+	"github.com/daemonplan/daemonplan/internal/precondition"
 )
 
 // syncer implements clusterapi.Syncer.
@@ -144,12 +145,14 @@ const patchAttempts = 5
 // patchConditions writes the conditions only to the generation of ds. The API server can compare only the resource version,
 // which each write of the status changes too.
 func (s *syncer) patchConditions(ctx context.Context, ds *appsv1.DaemonSet, conditions []appsv1.DaemonSetCondition) (*appsv1.DaemonSet, error) {
-	client, ok := s.client.(VersionedClient)
-	if !ok {
+	client, ok := s.client.(interface {
+		GetDaemonSet(ctx context.Context, key types.NamespacedName) (*appsv1.DaemonSet, error)
+	})
+	if !ok { // nothing could tell a new status from a new generation
 		return s.client.PatchConditions(ctx, refTo(ds), conditions)
 	}
 	for attempt, version := 1, ds.ResourceVersion; ; attempt++ {
-		stored, err := client.PatchConditionsAt(ctx, refTo(ds), version, conditions)
+		stored, err := s.client.PatchConditions(precondition.With(ctx, version), refTo(ds), conditions)
 		if !apierrors.IsConflict(err) || attempt == patchAttempts {
 			return stored, err
 		}

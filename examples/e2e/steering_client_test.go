@@ -8,6 +8,7 @@ import (
 	"github.com/daemonplan/daemonplan/clusterapi/controllerruntime"
 	"github.com/daemonplan/daemonplan/clusterapi/steering"
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/internal/precondition"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
@@ -49,7 +50,7 @@ func TestSteeringClient(t *testing.T) {
 			}
 			assert.Len(t, ds.Status.Conditions, 2)
 			assert.Equal(t, corev1.ConditionFalse, condition(ds, "A").Status)
-			checkVersioned(s, admin.(steering.VersionedClient), ref, ds)
+			checkVersioned(s, admin, ref, ds)
 			ref.UID = "other"
 			_, err := admin.PatchConditions(s.ctx, ref, ds.Status.Conditions)
 			assert.True(t, apierrors.IsConflict(err), "a recreated DaemonSet: %v", err)
@@ -69,13 +70,13 @@ func TestSteeringClient(t *testing.T) {
 	}
 }
 
-func checkVersioned(s *fixture, c steering.VersionedClient, ref daemonset.Ref, ds *appsv1.DaemonSet) {
+func checkVersioned(s *fixture, c steering.Client, ref daemonset.Ref, ds *appsv1.DaemonSet) {
 	s.t.Helper()
 	conditions := []appsv1.DaemonSetCondition{{Type: "A", Status: corev1.ConditionTrue}}
 	changed := s.change(image("v2"))
-	_, err := c.PatchConditionsAt(s.ctx, ref, ds.ResourceVersion, conditions)
+	_, err := c.PatchConditions(precondition.With(s.ctx, ds.ResourceVersion), ref, conditions)
 	assert.True(s.t, apierrors.IsConflict(err), "a changed DaemonSet: %v", err)
-	stored, err := c.PatchConditionsAt(s.ctx, ref, changed.ResourceVersion, conditions)
+	stored, err := c.PatchConditions(precondition.With(s.ctx, changed.ResourceVersion), ref, conditions)
 	require.NoError(s.t, err)
 	assert.Len(s.t, stored.Status.Conditions, 2)
 	assert.Equal(s.t, corev1.ConditionTrue, condition(stored, "A").Status)

@@ -131,11 +131,10 @@ func answerIn(message string) string {
 
 // CanRecover reports whether a container waits for a pull that can succeed soon, so that its pod gets a whole deadline.
 // That is any failed pull whose error is not about the image. A full disk is the exception, because the image can be too large.
-func CanRecover(c *corev1.ContainerStatus) bool {
-	w := c.State.Waiting
+func CanRecover(w *corev1.ContainerStateWaiting) bool {
 	if w == nil || !slices.Contains([]string{"ErrImagePull", "ImagePullBackOff", "RegistryUnavailable"}, w.Reason) {
 		return false
 	}
-	e := Error{Reason: w.Reason, Cause: causeIn(w.Message, c.Image)}
+	e := Error{Reason: w.Reason, Cause: causeIn(w.Message, "")}
 	return !e.IsAboutImage() && !says(e.Cause, "no space left on device")
 }

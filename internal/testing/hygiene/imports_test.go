@@ -27,6 +27,7 @@ var imports = map[string][]string{
 	"internal/holders":                {"placement"},
 	"internal/deploytool":             nil,
 	"internal/lifecycle":              {"internal/kube"},
+	"internal/precondition":           nil,
 	"internal/ptr":                    nil,
 	"internal/yamltext":               nil,
 	"daemonset/internal/plain":        nil,
@@ -52,10 +53,10 @@ var imports = map[string][]string{
 	"daemonset/dump":                  {"internal/kube", "daemonset/steer", "daemonset/internal/inspect", "daemonset", "daemonset/internal/plain", "rollout/policy", "rollout", "internal/yamltext"},
 	"daemonset/plantest":              {"daemonset/internal/refusal", "daemonset/explain", "placement", "internal/hashtext", "daemonset", "daemonset/dump", "daemonset/steer", "rollout/policy", "daemonset/control", "daemonset/diff", "daemonset/simulate", "daemonset/internal/defaults", "daemonset/internal/inspect", "daemonset/internal/method", "internal/lifecycle", "internal/ptr", "rollout"},
 	"clusterapi":                      {"internal/kube", "internal/storedtext", "internal/pulls", "daemonset", "daemonset/events", "backoff", "expectations"}, // without placement and rollout, because it makes no decisions
-	"clusterapi/steering":             {"internal/storedtext", "internal/kube", "clusterapi", "daemonset", "daemonset/steer", "placement", "rollout", "rollout/policy"},
+	"clusterapi/steering":             {"internal/precondition", "internal/storedtext", "internal/kube", "clusterapi", "daemonset", "daemonset/steer", "placement", "rollout", "rollout/policy"},
 	"clusterapi/trim":                 {"internal/kube", "placement", "placement/fit", "internal/deploytool"},
 	"clusterapi/contract":             {"clusterapi", "daemonset", "placement"},
-	"clusterapi/fake":                 {"internal/kube", "clusterapi", "daemonset", "placement", "rollout", "backoff", "expectations", "internal/lifecycle", "internal/ptr"},
+	"clusterapi/fake":                 {"internal/precondition", "internal/kube", "clusterapi", "daemonset", "placement", "rollout", "backoff", "expectations", "internal/lifecycle", "internal/ptr"},
 }
 
 // TestImports compares the imports with the table. Examples may import all packages except internal.

@@ -63,7 +63,7 @@ func (k *checker) mustBeSick(s *site) bool {
 
 // canBeSick reports whether a ready node has a problem with a pod that is known to work, and that this attempt has not touched.
 func (k *checker) canBeSick(s *site) bool {
-	return s.works() && slices.ContainsFunc(s.pods, func(p *pod) bool {
+	return k.lackedPodBefore(s) || s.works() && slices.ContainsFunc(s.pods, func(p *pod) bool {
 		switch {
 		case p.deleted != 0:
 			return s.live == 0 && p.deleted < k.began && k.neverEnds(p)
@@ -76,7 +76,14 @@ func (k *checker) canBeSick(s *site) bool {
 	})
 }
 
-// oldPodFlaps reports whether an outdated pod has lost its readiness again, and no sync has seen it available for a deadline.
+// lackedPodBefore reports whether a ready node has had no pod since the attempt began, which is a minute ago or more.
+func (k *checker) lackedPodBefore(s *site) bool {
+	since, waits := k.emptySince[s.name]
+	return waits && s.works() && since <= k.start && k.now-k.began >= min(minute, k.deadline)
+}
+
+// oldPodFlaps reports whether an outdated pod has lost its readiness again, a deadline after a sync saw it unavailable.
+// In between, it or another pod must have been unavailable in each sync. After that, it must change at least once in a deadline.
 func (k *checker) oldPodFlaps(p *pod) bool {
 	since, unavailable := k.unavailableSince[p.name]
 	return unavailable && !p.ready && p.since > since+k.deadline
@@ -85,11 +92,14 @@ func (k *checker) oldPodFlaps(p *pod) bool {
 func (k *checker) followOldPods() {
 	before := k.unavailableSince
 	k.unavailableSince = map[string]int{}
-	for _, s := range filter(k.sites, func(s *site) bool { return s.outdated != nil && !k.available(s.outdated) }) {
-		if since, known := before[s.outdated.name]; known {
-			k.unavailableSince[s.outdated.name] = since
-		} else if s.outdated.ready {
-			k.unavailableSince[s.outdated.name] = k.now
+	someUnavailable := count(k.sites, func(s *site) bool { return s.works() && s.live > 0 && count(s.pods, k.available) == 0 }) > 0
+	for _, s := range filter(k.sites, func(s *site) bool { return s.outdated != nil }) {
+		p := s.outdated
+		switch since, known := before[p.name]; {
+		case known && (someUnavailable || p.since > since+k.deadline && k.now-p.since <= k.deadline):
+			k.unavailableSince[p.name] = since
+		case !k.available(p):
+			k.unavailableSince[p.name] = k.now
 		}
 	}
 }
@@ -174,10 +184,18 @@ func (k *checker) canBeOverdue(s *site) bool {
 // canLackPod reports whether the node has had no updated pod for a deadline, although it could have got one.
 func (k *checker) canLackPod(s *site) bool {
 	since, waits := k.withoutPod[s.name]
-	return waits && k.maxFailed > 0 && k.now-since >= k.deadline
+	return waits && k.maxFailed > 0 && k.now-since >= k.deadline || k.lackedPodBefore(s)
 }
 
 func (k *checker) followMissingPods() {
+	wasEmpty := k.emptySince
+	k.emptySince = map[string]int{}
+	for _, s := range filter(k.sites, func(s *site) bool { return len(s.pods) == 0 }) {
+		k.emptySince[s.name] = k.now
+		if since, known := wasEmpty[s.name]; known {
+			k.emptySince[s.name] = since
+		}
+	}
 	before := k.withoutPod
 	k.withoutPod = map[string]int{}
 	for _, s := range filter(k.sites, func(s *site) bool { return k.candidate(s) && s.updated == nil && (len(s.pods) == 0 || k.surge) }) {

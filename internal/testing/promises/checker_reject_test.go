@@ -207,6 +207,9 @@ func (k *checker) checkAdvice() {
 	if found == nil {
 		return
 	}
+	if found[1] == "dsplan approve" { // it can name the number of the attempt too
+		found[2], _, _ = strings.Cut(found[2], "/")
+	}
 	k.check(k.byHash[found[2]] == k.cache.spec.template || !k.isRejected && found[2] == k.revision.Hash, "an advised command does not name the revision of the template")
 	k.saw("an advised resume", found[1] == "dsplan resume")
 	if k.saw("an advised abort", found[1] == "dsplan abort") {

@@ -87,6 +87,7 @@ type attempt struct {
 	disturbance   disturbance
 	waitedForPods bool // the status has said so
 
+	emptySince       map[string]int // by node without any pod
 	unsteadySince    map[string]int // by updated pod, from a moment at which it was ready again
 	unavailableSince map[string]int // by outdated pod, from a moment at which it was ready
 

@@ -79,7 +79,8 @@ func (k *checker) checkStart(s *site) {
 
 // blocksByFlapping reports whether the outdated pod counts as broken, because it flaps while the budget is full.
 func (k *checker) blocksByFlapping(s *site) bool {
-	return k.oldPodFlaps(s.outdated) && count(k.sites, k.unavailable) >= k.budget.of(k.desired())
+	budget := min(k.budget.of(k.desired()), k.maxUnavailable.of(count(k.sites, k.counted)))
+	return k.oldPodFlaps(s.outdated) && count(k.sites, k.unavailable) >= budget
 }
 
 // checkBudgets checks the start of a node that has something to lose.
@@ -165,7 +166,7 @@ func (k *checker) needsNoTurn(s *site) bool {
 	switch {
 	case s.outdated == nil:
 		return slices.Contains(k.touched, s.name) || s.is(notReady) && k.downBefore(s) || s.held
-	case !k.broken(s, s.outdated):
+	case !k.broken(s, s.outdated) && !k.blocksByFlapping(s):
 		return false
 	}
 	return k.saw("a repair of a node", s.is(notReady)) || k.saw("a broken pod on a held node", s.held) ||

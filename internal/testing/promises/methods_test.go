@@ -44,7 +44,7 @@ func TestMethods(t *testing.T) {
 // TestMethodsWithRareSeeds runs seeds whose case is too rare for TestMethods.
 func TestMethodsWithRareSeeds(t *testing.T) {
 	for seed, name := range map[int]string{
-		312855: "only a new canary beside a tolerated node", 2808: "a tolerated proven canary", 484: "a tolerated canary without its image",
+		312855: "only a new canary beside a tolerated node", 2808: "a tolerated proven canary", 659: "a tolerated canary without its image",
 	} {
 		r := &report{seen: map[string]bool{}}
 		run(t.Context(), seed, dice.anySetupWithMethods, r)

@@ -67,6 +67,7 @@ func TestUpdateEndsWhileAFinalizerKeepsADeadNode(t *testing.T) {
 func TestNodeThatIsDeletedAfterTheReleaseBrokeItCounts(t *testing.T) {
 	for name, harm := range map[string]func(*timeline){
 		"down":    func(l *timeline) { l.setNode("n00", corev1.ConditionUnknown) },
+		"network": func(l *timeline) { l.setNode("n00", corev1.ConditionFalse) },
 		"unready": func(l *timeline) { l.statusOn("n00", "unready", time.Hour) },
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -76,7 +77,11 @@ func TestNodeThatIsDeletedAfterTheReleaseBrokeItCounts(t *testing.T) {
 			harm(l)
 			l.run(time.Minute)
 			l.beginDeletion("n00")
-			l.run(5 * time.Minute)
+			l.run(time.Minute)
+			if name != "down" { // the machine ends
+				l.setNode("n00", corev1.ConditionUnknown)
+			}
+			l.run(6 * time.Minute)
 			require.True(t, l.rollback)
 		})
 	}

@@ -98,3 +98,24 @@ func TestUndoNamesAndPassesFailingCreate(t *testing.T) {
 	l.requirePhase(rollout.ProgressDeadlineExceeded, "These nodes get no pod: n00.")
 	require.Empty(t, l.nodesWith("v2"))
 }
+
+func TestUndoPassesSeveralFailingCreates(t *testing.T) {
+	l := newTimeline(t, 6, 3, "partition: 1, "+rollsBack)
+	l.release("v2")
+	l.run(5 * time.Minute)
+	l.refuses = func(node string, _ *corev1.Pod) bool { return node < "n02" }
+	l.release("v1")
+	l.run(15 * time.Minute)
+	l.requirePhase(rollout.ProgressDeadlineExceeded, "These nodes get no pod: n00, n01.")
+	require.Empty(t, l.nodesWith("v2"))
+}
+
+func TestSickNodeThatLosesItsPodDoesNotSlowTheUpdate(t *testing.T) {
+	l := newTimeline(t, 10, 1, production)
+	l.sicken("n09")
+	l.release("v2")
+	l.run(time.Minute)
+	l.refuseCreatesOn("n09")
+	l.run(30 * time.Minute)
+	l.requireUnattended("Sick=n09")
+}
