@@ -149,6 +149,7 @@ func (a *attempt) storeRecord(plan *Plan) {
 		slices.Sort(r.Early)
 	}
 	r = a.totals.update.Await(&a.rollout, r, plan.startingCreates())
+	a.promptController(plan, &r)
 	r.SkipPulls = a.hasPullsLeft() && a.hasRefusedPull()
 	r.PullWaits = nil
 	if a.hasPullsLeft() && !r.SkipPulls {

@@ -118,7 +118,7 @@ func (t *Totals) Await(in *Input, r Record, starting []string) Record {
 			followed += toInt(!inSet(r.Sick, DigestOf(name)))
 		}
 	}
-	if !follows || followed == 0 && in.Now.Before(r.LastAwaited.Add(limit.Deadline)) {
+	if !follows || len(r.Awaited) == 0 && in.Now.Before(r.LastAwaited.Add(limit.Deadline)) {
 		return r
 	}
 	now, enough := recordTime(in.Now), limit.Pods

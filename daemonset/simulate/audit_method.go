@@ -83,7 +83,8 @@ func (s *simulation) isEarly(v *view, change nodeChange) bool {
 // excusesPull reports whether the node had no room for its pull pod, and the release is stable or has a ready pod on another node.
 func (s *simulation) excusesPull(v *view) bool {
 	r := &s.attempt.Record
-	if !slices.Contains([]string{"OutOfpods", "OutOfcpu", "OutOfmemory"}, r.PullWaits[v.obj.Name].Rejection) {
+	lacking, isFull := strings.CutPrefix(r.PullWaits[v.obj.Name].Rejection, "OutOf")
+	if !isFull || !slices.Contains([]string{"pods", "cpu", "memory"}, lacking) {
 		return false
 	}
 	return r.Promoted || slices.ContainsFunc(s.nodes, func(n *node) bool { return n.view.count.updated > 0 && n.view.count.ready })

@@ -8,6 +8,8 @@ import (
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/plantest"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -118,4 +120,26 @@ func TestSickNodeThatLosesItsPodDoesNotSlowTheUpdate(t *testing.T) {
 	l.refuseCreatesOn("n09")
 	l.run(30 * time.Minute)
 	l.requireUnattended("Sick=n09")
+}
+
+func TestSteeringPromptsTheControllerWhileAnotherCreateFails(t *testing.T) {
+	ds := plantest.DaemonSet("demo/agent", plantest.Image("v1"), plantest.OnDelete(), plantest.Policy("{"+production+"}"))
+	l := install(t, ds, daemonset.Options{Steer: true}, numberedNodes(3))
+	l.runForADay()
+	l.refuseCreatesOn("n00")
+	l.noPods = true // the controller skips the other creates after the first failure
+	l.release("v2")
+	l.run(2 * time.Minute)
+	require.Empty(t, l.podsOn("n01"))
+	for range 3 {
+		l.step()
+		require.Len(t, l.compute().Revisions, 1)
+		l.sync()
+		require.Equal(t, l.now.Add(5*time.Second), l.plan.NextChange)
+	}
+
+	l.noPods = false
+	l.run(time.Minute)
+	l.step()
+	require.Empty(t, l.compute().Revisions, "only the sick node is without a pod")
 }
