@@ -106,18 +106,8 @@ func (t *Totals) Await(in *Input, r Record, starting []string) Record {
 		return r
 	}
 	follows := limit != nil && in.Attempt.replacesPods()
-	r.Awaited = map[string]time.Time{}
-	followed := 0 // the listed nodes that can fail
-	for _, name := range slices.Sorted(maps.Keys(last.Awaited)) {
-		_, waits := t.withoutPod.reasons[name]
-		switch {
-		case waits && last.awaitedBefore(name):
-			r.Awaited[name] = last.Awaited[name]
-		case waits, follows && slices.Contains(starting, name):
-			r.Awaited[name] = last.Awaited[name]
-			followed += toInt(!inSet(r.Sick, DigestOf(name)))
-		}
-	}
+	var followed int
+	r.Awaited, followed = t.stillAwaited(&last, starting)
 	if !follows || len(r.Awaited) == 0 && in.Now.Before(r.LastAwaited.Add(limit.Deadline)) {
 		return r
 	}
@@ -132,4 +122,16 @@ func (t *Totals) Await(in *Input, r Record, starting []string) Record {
 		}
 	}
 	return r
+}
+
+// stillAwaited returns the entries of Record.Awaited that stay, and how many of their nodes can fail.
+func (t *Totals) stillAwaited(r *Record, starting []string) (awaited map[string]time.Time, canFail int) {
+	awaited = map[string]time.Time{}
+	for _, name := range slices.Sorted(maps.Keys(r.Awaited)) {
+		if _, waits := t.withoutPod.reasons[name]; waits || slices.Contains(starting, name) {
+			awaited[name] = r.Awaited[name]
+			canFail += toInt(!r.awaitedBefore(name) && !inSet(r.Sick, DigestOf(name)))
+		}
+	}
+	return awaited, canFail
 }

@@ -9,7 +9,7 @@ func (s *observed) whyOverdue() Reason {
 	switch {
 	case !s.onTrial && s.isCreateLate(): // a trusted revision does not fail for that; with surge, the node is not reached yet
 		return PodNotCreated
-	case !s.reached && !(s.worksWithNewPod() && s.hasPodFromBeforeAttempt()): // the pods that an undo keeps can use its budget
+	case !s.reached && (!s.worksWithNewPod() || !s.hasPodFromBeforeAttempt()): // the pods that an undo keeps can use its budget
 		return ""
 	case s.sharesOutage(), s.isEvaluatedLater(): // the update waits for the end of the outage
 		return ""

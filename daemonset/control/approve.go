@@ -26,9 +26,7 @@ func Approve(s daemonset.Snapshot, expected string) (Change, error) {
 	}
 	attempt := fmt.Sprintf("%s/%d", plan.Revision.Hash, plan.Revision.Number)
 	approved := strings.Fields(strings.ReplaceAll(ds.Annotations[policy.ApprovedAnnotation], ",", " "))
-	if slices.Contains(plan.EqualHashes, expected) { // the command is from before an upgrade of Kubernetes
-		expected = plan.Revision.Hash
-	}
+	expected = presentHash(&plan, expected)
 	switch {
 	case !slices.Contains([]string{"", attempt}, expected) && (r == nil || expected != r.Approval):
 		return Change{}, refusal.Errorf("the current attempt is %s, not %.80q; nothing was approved", attempt, expected)
@@ -45,6 +43,14 @@ func Approve(s daemonset.Snapshot, expected string) (Change, error) {
 	c.annotate(policy.ApprovedAnnotation, attempt)
 	c.warnIfStopped(s)
 	return c, nil
+}
+
+// presentHash replaces a hash that the current template had before an upgrade of Kubernetes. Any other text stays.
+func presentHash(plan *daemonset.Plan, hash string) string {
+	if slices.Contains(plan.EqualHashes, hash) {
+		return plan.Revision.Hash
+	}
+	return hash
 }
 
 // awaitsApproval also counts the members, because the phase of a pause or a closed window hides AwaitingApproval.

@@ -192,10 +192,7 @@ func (s *simulation) sync() (again bool, err error) {
 		return false, nil
 	}
 	s.followRevision(plan)
-	if changesPods := len(plan.Creates)+len(plan.Deletes)+methodWrites(plan) > 0; changesPods || plan.Rollout != nil && len(plan.Revisions) > 0 {
-		s.result.Audit.Plans += toInt(changesPods)
-		s.result.Audit.Violations = append(s.result.Audit.Violations, s.audit(plan)...)
-	}
+	s.auditWrites(plan)
 	endsBackoffs := s.endsBackoffs(plan)
 	changed := s.apply(plan) || rejects(plan)
 	err = s.applyMethod(plan)
@@ -208,6 +205,14 @@ func (s *simulation) sync() (again bool, err error) {
 		s.result.Duration = s.now
 	}
 	return endsBackoffs || changed && s.canContinue(plan), err
+}
+
+// auditWrites audits a plan that changes pods or the record.
+func (s *simulation) auditWrites(plan daemonset.Plan) {
+	if changesPods := len(plan.Creates)+len(plan.Deletes)+methodWrites(plan) > 0; changesPods || plan.Rollout != nil && len(plan.Revisions) > 0 {
+		s.result.Audit.Plans += toInt(changesPods)
+		s.result.Audit.Violations = append(s.result.Audit.Violations, s.audit(plan)...)
+	}
 }
 
 // endsBackoffs reports whether the plan observes a new generation while a pod is in its backoff. Each generation has its own

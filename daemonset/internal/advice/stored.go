@@ -2,6 +2,7 @@ package advice
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
@@ -23,7 +24,7 @@ func StoredStep(phase rollout.Phase, message string) Step {
 		return Step{}
 	}
 	switch text, command, verb := found[1], found[2], found[3]; {
-	case (verb == "annotate" || verb == "dsplan approve") && phase == rollout.AwaitingApproval:
+	case slices.Contains([]string{"annotate", "dsplan approve"}, verb) && phase == rollout.AwaitingApproval:
 		return Step{approve, text, command}
 	case verb == "annotate" && phase == rollout.Phase(rollout.Paused), verb == "dsplan resume":
 		return Step{resume, text, command}
