@@ -127,6 +127,9 @@ func (t *Totals) Await(in *Input, r Record, starting []string) Record {
 // stillAwaited returns the entries of Record.Awaited that stay, and how many of their nodes can fail.
 func (t *Totals) stillAwaited(r *Record, starting []string) (awaited map[string]time.Time, canFail int) {
 	awaited = map[string]time.Time{}
+	if len(r.Awaited) == 0 { // sorting no keys would still allocate
+		return awaited, 0
+	}
 	for _, name := range slices.Sorted(maps.Keys(r.Awaited)) {
 		if _, waits := t.withoutPod.reasons[name]; waits || slices.Contains(starting, name) {
 			awaited[name] = r.Awaited[name]

@@ -16,10 +16,10 @@ import (
 func (a *advance) noteUnsteady() {
 	r, blocked := &a.next, a.unsteadyPodsBlockUpdate()
 	joining, staying := joins, a.countEntries(inUnsteady, stays)
-	keeping := []entry{stays}
+	alsoKept := stays
 	if blocked { // a pod that is available again must stay listed until its next turn
 		staying += a.countEntries(inUnsteady, leaves)
-		keeping = []entry{stays, leaves}
+		alsoKept = leaves
 	}
 	if (blocked || a.oldPodsFillBudget()) && a.countEntries(inUnsteady, joins) == 0 {
 		joining = mayJoin
@@ -28,7 +28,7 @@ func (a *advance) noteUnsteady() {
 	if !grows && staying == len(r.Unsteady) {
 		return
 	}
-	kept := digestsOf(a.with(func(n *answers) bool { return slices.Contains(keeping, n.entries[inUnsteady]) }))
+	kept := digestsOf(a.with(func(n *answers) bool { return slices.Contains([]entry{stays, alsoKept}, n.entries[inUnsteady]) }))
 	next := map[Digest]time.Time{}
 	for _, n := range firstByName(a.withEntry(inUnsteady, joining), maxUnsteady-len(kept)) {
 		next[DigestOf(n.name)] = recordTime(a.in.Now)
