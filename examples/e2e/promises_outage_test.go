@@ -68,7 +68,7 @@ func outageOfBackend(s policyFixture) {
 	s.waitWhileNotRejected("Old pods have begun to fail")
 	s.replaceInPolicy("5m", "2s")
 	s.waitUntilIdle() // longer than the deadline
-	s.waitWhileNotRejected("Old pods have begun to fail")
+	s.waitWhileNotRejected("Old and new pods have failed for too long")
 	assert.Equal(s.t, "v1:3 v2:1", s.versions())
 
 	for _, node := range slices.Sorted(maps.Keys(pods)) { // the canary is first, so that a slow machine cannot fail it
