@@ -2,7 +2,6 @@ package fake
 
 import (
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/daemonplan/daemonplan/internal/kube"
@@ -36,7 +35,7 @@ func (c *Cluster) scheduleNode(node *corev1.Node) {
 	t := task{kind: nodeTask, key: kube.KeyOf(node)}
 	updated := copyOf(node)
 	c.showHealth(updated)
-	if equality.Semantic.DeepEqual(updated, node) {
+	if c.nodes.equal(updated, node) {
 		delete(c.tasks, t)
 	} else {
 		c.tasks[t] = c.now

@@ -199,13 +199,18 @@ func (s *store[T]) edit(stored T, change func(obj T)) T {
 func (s *store[T]) save(obj, stored T) T {
 	grace := obj.GetDeletionGracePeriodSeconds()
 	switch {
-	case equality.Semantic.DeepEqual(obj, stored):
+	case s.equal(obj, stored):
 		return stored
 	case obj.GetDeletionTimestamp() != nil && len(obj.GetFinalizers()) == 0 && (grace == nil || *grace == 0):
 		s.drop(stored)
 		return obj
 	}
 	return s.put(obj)
+}
+
+// equal reports whether two objects mean the same. Most writes change the status, which a comparison of whole objects reaches last.
+func (s *store[T]) equal(a, b T) bool {
+	return equality.Semantic.DeepEqual(s.status(a), s.status(b)) && equality.Semantic.DeepEqual(a, b)
 }
 
 func (s *store[T]) remove(key types.NamespacedName, options metav1.DeleteOptions) error {

@@ -25,6 +25,7 @@ type rules[T Object] struct {
 	prepare    func(obj, stored T) // sets defaults and the fields that only the server can change
 	validate   func(obj, stored T) field.ErrorList
 	copyStatus func(to, from T)
+	status     func(obj T) any // for comparisons
 }
 
 func nodeRules() rules[*corev1.Node] {
@@ -39,6 +40,7 @@ func nodeRules() rules[*corev1.Node] {
 		},
 		validate:   func(_, _ *corev1.Node) field.ErrorList { return nil },
 		copyStatus: func(to, from *corev1.Node) { to.Status = from.Status },
+		status:     func(node *corev1.Node) any { return &node.Status },
 	}
 }
 
@@ -56,6 +58,7 @@ func podRules() rules[*corev1.Pod] {
 		},
 		validate:   func(pod, _ *corev1.Pod) field.ErrorList { return validatePodSpec(&pod.Spec, field.NewPath("spec")) },
 		copyStatus: func(to, from *corev1.Pod) { to.Status = from.Status },
+		status:     func(pod *corev1.Pod) any { return &pod.Status },
 	}
 }
 
@@ -96,6 +99,7 @@ func daemonSetRules() rules[*appsv1.DaemonSet] {
 		},
 		validate:   validateDaemonSet,
 		copyStatus: func(to, from *appsv1.DaemonSet) { to.Status = from.Status },
+		status:     func(ds *appsv1.DaemonSet) any { return &ds.Status },
 	}
 }
 
@@ -145,5 +149,6 @@ func revisionRules() rules[*appsv1.ControllerRevision] {
 			return nil
 		},
 		copyStatus: func(_, _ *appsv1.ControllerRevision) {},
+		status:     func(*appsv1.ControllerRevision) any { return nil },
 	}
 }
