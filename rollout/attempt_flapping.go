@@ -15,20 +15,23 @@ import (
 // noteUnsteady updates Record.Unsteady. A pod shows only its last change, so the record must remember an earlier one.
 func (a *advance) noteUnsteady() {
 	r, blocked := &a.next, a.unsteadyPodsBlockUpdate()
-	joining, staying := joins, a.countEntries(inUnsteady, stays)
-	alsoKept := stays
+	staying := []entry{stays}
 	if blocked { // a pod that is available again must stay listed until its next turn
-		staying += a.countEntries(inUnsteady, leaves)
-		alsoKept = leaves
+		staying = []entry{stays, leaves}
 	}
+	joining := joins
 	if (blocked || a.oldPodsFillBudget()) && a.countEntries(inUnsteady, joins) == 0 {
 		joining = mayJoin
 	}
+	leaving := len(r.Unsteady)
+	for _, e := range staying {
+		leaving -= a.countEntries(inUnsteady, e)
+	}
 	grows := a.countEntries(inUnsteady, joining) > 0 && len(r.Unsteady) < maxUnsteady
-	if !grows && staying == len(r.Unsteady) {
+	if !grows && leaving == 0 {
 		return
 	}
-	kept := digestsOf(a.with(func(n *answers) bool { return slices.Contains([]entry{stays, alsoKept}, n.entries[inUnsteady]) }))
+	kept := digestsOf(a.with(func(n *answers) bool { return slices.Contains(staying, n.entries[inUnsteady]) }))
 	next := map[Digest]time.Time{}
 	for _, n := range firstByName(a.withEntry(inUnsteady, joining), maxUnsteady-len(kept)) {
 		next[DigestOf(n.name)] = recordTime(a.in.Now)
@@ -58,16 +61,28 @@ func (a *advance) unsteadyPodsBlockUpdate() bool {
 // unsteadyEntry lists a node whose pod has become ready again. While unsteady pods block the update, each of them joins, and none leaves.
 func (s *weighed) unsteadyEntry() entry {
 	switch since, listed := s.firstFlap(); {
-	case listed && !s.lastChange().After(since) && (s.oldBroken || s.newBroken) && !s.becameReadyAgain(): // one long failure is no flapping
-		return absent
 	case listed:
-		return staysIf(s.waitsForAvailablePod() || (s.sick || s.isUntouched()) && s.flapsLately())
+		return s.listedUnsteadyEntry(since)
 	case s.becameReadyAgain():
 		return joins
 	case s.hasUnsteadyPod():
 		return mayJoin
 	}
 	return absent
+}
+
+// listedUnsteadyEntry is unsteadyEntry for a node that the record has listed at this time.
+func (s *weighed) listedUnsteadyEntry(since time.Time) entry {
+	hasChanged := s.lastChange().After(since) || s.becameReadyAgain()
+	switch {
+	case (s.oldBroken || s.newBroken) && !hasChanged: // one long failure is no flapping
+		return absent
+	case s.waitsForAvailablePod():
+		return stays
+	case s.sick, s.isUntouched(): // only the record shows between two failures that the pod is broken
+		return staysIf(s.flapsLately())
+	}
+	return leaves
 }
 
 // hasUnsteadyPod reports whether a pod that had worked is unavailable on a working node, and no other rule deals with that yet.

@@ -9,7 +9,7 @@ func (s *observed) whyOverdue() Reason {
 	switch {
 	case !s.onTrial && s.isCreateLate(): // a trusted revision does not fail for that; with surge, the node is not reached yet
 		return PodNotCreated
-	case !s.reached && (!s.worksWithNewPod() || !s.hasPodFromBeforeAttempt()): // the pods that an undo keeps can use its budget
+	case !s.reached && !s.keepsCurrentPod():
 		return ""
 	case s.sharesOutage(), s.isEvaluatedLater(): // the update waits for the end of the outage
 		return ""
@@ -22,6 +22,10 @@ func (s *observed) whyOverdue() Reason {
 	}
 	return StuckTerminating
 }
+
+// keepsCurrentPod reports whether a working node has had a pod of the current revision since before the attempt. An undo never
+// reaches such a node, but the pod can use its budget.
+func (s *observed) keepsCurrentPod() bool { return s.worksWithNewPod() && s.hasPodFromBeforeAttempt() }
 
 // isOverdue reports whether the update waits for an overdue node.
 func (s *weighed) isOverdue() bool { return s.overdue != "" && !s.evidence.isExcuse() }

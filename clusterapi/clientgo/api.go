@@ -113,16 +113,11 @@ func (a *API) UpdateStatus(ctx context.Context, ds *appsv1.DaemonSet) (*appsv1.D
 	return stored, clusterapi.PatchError(err, appsv1.Resource("daemonsets"), daemonset.Ref{Name: ds.Name, UID: ds.UID})
 }
 
-// PatchConditions merges conditions into the status of the DaemonSet, by their type. It changes no other field, so it does not
-// conflict with another controller that writes the status.
+// PatchConditions merges conditions into the status of the DaemonSet, by their type. It changes no other field. Package
+// steering makes it fail with a conflict if the DaemonSet has changed since the plan; other calls never conflict with a status write.
 func (a *API) PatchConditions(ctx context.Context, ds daemonset.Ref, conditions []appsv1.DaemonSetCondition) (*appsv1.DaemonSet, error) {
-	resourceVersion := precondition.Of(ctx)
-	metadata := map[string]any{"uid": ds.UID}
-	if resourceVersion != "" {
-		metadata["resourceVersion"] = resourceVersion
-	}
 	patch, err := json.Marshal(map[string]any{
-		"metadata": metadata,
+		"metadata": precondition.Metadata(ctx, ds.UID),
 		"status":   map[string]any{"conditions": conditions},
 	})
 	if err != nil {

@@ -16,12 +16,7 @@ import (
 
 // PatchConditions implements steering.Client.
 func (a *API) PatchConditions(ctx context.Context, ref daemonset.Ref, conditions []appsv1.DaemonSetCondition) (*appsv1.DaemonSet, error) {
-	resourceVersion := precondition.Of(ctx)
-	metadata := map[string]any{"uid": ref.UID}
-	if resourceVersion != "" {
-		metadata["resourceVersion"] = resourceVersion
-	}
-	patch, err := json.Marshal(map[string]any{"metadata": metadata, "status": map[string]any{"conditions": conditions}})
+	patch, err := json.Marshal(map[string]any{"metadata": precondition.Metadata(ctx, ref.UID), "status": map[string]any{"conditions": conditions}})
 	if err != nil {
 		return nil, err
 	}

@@ -42,7 +42,7 @@ func (s *syncer) decideAsSuccessor(ds *appsv1.DaemonSet, plan *daemonset.Plan, n
 	ds = s.renamed(ds)
 	d := steer.Decide(ds, *plan, now, o)
 	if !slices.ContainsFunc(d.Conditions, func(c appsv1.DaemonSetCondition) bool { return c.Type == steer.Steered }) {
-		d.Conditions = append(d.Conditions, conditionOf(ds, steer.Steered))
+		d.Conditions = append(d.Conditions, kube.DaemonSetCondition(ds, steer.Steered))
 	}
 	return d
 }
@@ -74,7 +74,7 @@ func (s *syncer) hasFormerName(ds *appsv1.DaemonSet) bool {
 		return false
 	}
 	names := []string{program}
-	if stalled := conditionOf(ds, steer.Stalled); stalled.Reason == string(steer.OtherProgram) {
+	if stalled := kube.DaemonSetCondition(ds, steer.Stalled); stalled.Reason == string(steer.OtherProgram) {
 		_, both, _ := strings.Cut(stalled.Message, storedtext.TwoPrograms)
 		both, _, _ = strings.Cut(both, ". ")
 		names = append(names, strings.Split(both, " and ")...)

@@ -43,6 +43,7 @@ import (
 	"github.com/daemonplan/daemonplan/clusterapi"
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
+	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/rollout"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
@@ -125,20 +126,14 @@ func (o Options) complete(read func(*appsv1.DaemonSet) (rollout.Policy, error)) 
 
 // selects reports whether the program steers the DaemonSet, or must still hand it back.
 func (s *syncer) selects(ds *appsv1.DaemonSet) bool {
-	program, steered := steer.SteeredBy(ds)
-	if s.steers(ds) || steered && (program == s.Program || s.Program != "" && ds.Annotations[steer.ProgramAnnotation] == s.Program) || s.hasFormerName(ds) {
+	switch program, steered := steer.SteeredBy(ds); {
+	case s.steers(ds), steered && program == s.Program, s.hasFormerName(ds):
 		return true
+	case s.Program == "":
+		return false
+	case steered: // the user can select this program instead of the one that has steered
+		return ds.Annotations[steer.ProgramAnnotation] == s.Program
 	}
 	// A controller that sets the condition to false leaves the name, because it cannot release the nodes of a Gate.
-	return s.Program != "" && conditionOf(ds, steer.Steered).Message == s.Program
-}
-
-// conditionOf returns an empty condition if the DaemonSet lacks the type.
-func conditionOf(ds *appsv1.DaemonSet, t appsv1.DaemonSetConditionType) appsv1.DaemonSetCondition {
-	for _, c := range ds.Status.Conditions {
-		if c.Type == t {
-			return c
-		}
-	}
-	return appsv1.DaemonSetCondition{}
+	return kube.DaemonSetCondition(ds, steer.Steered).Message == s.Program
 }

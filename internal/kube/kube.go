@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"strings"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -63,4 +64,14 @@ func KeyOf(object metav1.Object) types.NamespacedName {
 // CompareKeys orders by namespace, and then by name.
 func CompareKeys(a, b types.NamespacedName) int {
 	return cmp.Or(strings.Compare(a.Namespace, b.Namespace), strings.Compare(a.Name, b.Name))
+}
+
+// DaemonSetCondition returns an empty condition if the DaemonSet lacks the type.
+func DaemonSetCondition(ds *appsv1.DaemonSet, t appsv1.DaemonSetConditionType) appsv1.DaemonSetCondition {
+	for _, c := range ds.Status.Conditions {
+		if c.Type == t {
+			return c
+		}
+	}
+	return appsv1.DaemonSetCondition{}
 }

@@ -2,7 +2,11 @@
 // context, because the released method has no such argument, and users wrap that method.
 package precondition
 
-import "context"
+import (
+	"context"
+
+	"k8s.io/apimachinery/pkg/types"
+)
 
 type key struct{}
 
@@ -15,4 +19,13 @@ func With(ctx context.Context, resourceVersion string) context.Context {
 func Of(ctx context.Context) string {
 	version, _ := ctx.Value(key{}).(string)
 	return version
+}
+
+// Metadata returns the metadata of a patch that applies only to the object with this UID, at the required resource version.
+func Metadata(ctx context.Context, uid types.UID) map[string]any {
+	metadata := map[string]any{"uid": uid}
+	if version := Of(ctx); version != "" {
+		metadata["resourceVersion"] = version
+	}
+	return metadata
 }

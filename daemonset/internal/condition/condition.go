@@ -8,6 +8,8 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
 const (
@@ -34,12 +36,7 @@ func WasLastSteered(ds *appsv1.DaemonSet) bool {
 
 // Of returns a condition of the DaemonSet, or an empty one.
 func Of(ds *appsv1.DaemonSet, t appsv1.DaemonSetConditionType) appsv1.DaemonSetCondition {
-	for _, c := range ds.Status.Conditions {
-		if c.Type == t {
-			return c
-		}
-	}
-	return appsv1.DaemonSetCondition{}
+	return kube.DaemonSetCondition(ds, t)
 }
 
 // IsTrue reports whether the DaemonSet has the condition with the status True.

@@ -60,6 +60,18 @@ func TestUpdateWaitsWhileOldPodsFailToo(t *testing.T) {
 	}
 }
 
+func TestOutageIsNotBlamedForAStuckPod(t *testing.T) {
+	l := newTimeline(t, 6, 1, production)
+	l.stuck = "n01"
+	l.release("v2")
+	l.run(30 * time.Minute)
+	l.crashOn(func(_, image string) bool { return image == "v1" })
+	l.run(3 * time.Minute)
+	l.requirePhase(rollout.ProgressDeadlineExceeded, "does not terminate on these nodes: n01")
+	require.Equal(t, rollout.CauseUnclear, l.plan.Rollout.Reason)
+	require.NotContains(t, l.plan.Rollout.Message, "new pods have failed")
+}
+
 func TestOldPodsCanFailAMomentAfterTheNewOne(t *testing.T) {
 	for delay, rollback := range map[time.Duration]bool{10 * time.Second: false, time.Minute: true} {
 		l := newTimeline(t, 3, 1, production)

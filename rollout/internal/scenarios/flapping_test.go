@@ -120,7 +120,10 @@ func TestUpdatedPodsThatFillTheBudgetInTurnStallTheUpdate(t *testing.T) {
 	l.run(time.Minute)
 	l.setPolicy(production)
 	l.run(15 * time.Minute)
-	l.requirePhase(rollout.ProgressDeadlineExceeded, "lose their readiness again and again")
+	for range 60 { // the phase stays while the pods take turns
+		l.run(10 * time.Second)
+		l.requirePhase(rollout.ProgressDeadlineExceeded, "lose their readiness again and again")
+	}
 	require.False(t, l.rollback)
 
 	l.flapInTurn(numberedNodes(3))
