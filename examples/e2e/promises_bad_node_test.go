@@ -19,6 +19,7 @@ func badNodeScenarios() []policyScenario {
 		{"full-disk-admission", 4, func(s policyFixture) { s.fullDiskOnFirstNode(controlplane.RejectedOn) }},
 		{"full-disks-pull", 4, func(s policyFixture) { s.fullDiskOnAllNodes(controlplane.NoSpaceOn) }},
 		{"full-disks-admission", 4, func(s policyFixture) { s.fullDiskOnAllNodes(controlplane.RejectedOn) }},
+		{"refused-node", 4, refusedNode},
 		{"canary-after-rejection", 4, canaryAfterRejection},
 	}
 }
@@ -62,6 +63,24 @@ func (s policyFixture) fullDiskOnAllNodes(symptom string) {
 	assert.NotContains(s.t, message, "Deploy another template")
 	s.assertConditions(stalled)
 	assert.Equal(s.t, 2, countSamePods(before, s.uids()), "the release has reached two nodes")
+}
+
+// refusedNode also checks that kube-controller-manager creates the other pods, although one create keeps failing.
+func refusedNode(s policyFixture) {
+	s.allowed = append(s.allowed, witness.OverBudget, witness.Missing) // a sick node uses no budget
+	s.install(bakingPolicy)
+	s.ageNodes()
+	pod := s.pods()[s.node(0)]
+	s.rejectPodsFor(&pod)
+	s.kubectl("", "delete", "pod", pod.Name)
+	s.waitForEvent("FailedCreate")
+
+	s.replaceInPolicy("1h", "1s")
+	since := s.change(image("v2")).ResourceVersion
+	s.waitForVersions("v2:3")
+	s.waitForMessage(steer.Complete, "left out: "+s.node(0))
+	assert.Equal(s.t, 2, s.worst(since), "the refused node, and one working node at a time")
+	assert.NotContains(s.t, s.events(), string(steer.Rejected))
 }
 
 func canaryAfterRejection(s policyFixture) {

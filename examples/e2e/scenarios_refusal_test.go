@@ -1,6 +1,9 @@
 package e2e_test
 
 import (
+	"fmt"
+	"strings"
+
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	admissionv1 "k8s.io/api/admissionregistration/v1"
@@ -77,6 +80,20 @@ func refusalScenarios() []scenario {
 // rejectVersion creates an admission policy that rejects pods with this image tag, and waits until it is active.
 func (s *fixture) rejectVersion(version string) {
 	s.t.Helper()
+	s.admitOnly("object.spec.containers.all(c, !c.image.endsWith(':"+version+"'))",
+		&corev1.PodSpec{Containers: []corev1.Container{{Name: "main", Image: "registry.example/agent:" + version}}})
+}
+
+// rejectPodsFor creates an admission policy that rejects all pods for the node of this pod, and waits until it is active.
+func (s *fixture) rejectPodsFor(pod *corev1.Pod) {
+	s.t.Helper()
+	const terms = "object.spec.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms"
+	s.admitOnly("!"+terms+".exists(t, t.matchFields.exists(f, '"+pod.Spec.NodeName+"' in f.values))", &pod.Spec)
+}
+
+// admitOnly creates an admission policy with this CEL expression, and waits until it rejects the example.
+func (s *fixture) admitOnly(expression string, rejected *corev1.PodSpec) {
+	s.t.Helper()
 	match := &admissionv1.MatchResources{
 		NamespaceSelector: &metav1.LabelSelector{MatchLabels: map[string]string{corev1.LabelMetadataName: s.ns}},
 		ResourceRules: []admissionv1.NamedRuleWithOperations{{RuleWithOperations: admissionv1.RuleWithOperations{
@@ -89,10 +106,7 @@ func (s *fixture) rejectVersion(version string) {
 		ObjectMeta: metav1.ObjectMeta{Name: s.ns},
 		Spec: admissionv1.ValidatingAdmissionPolicySpec{
 			MatchConstraints: match,
-			Validations: []admissionv1.Validation{{
-				Expression: "object.spec.containers.all(c, !c.image.endsWith(':" + version + "'))",
-				Message:    "this version is not allowed",
-			}},
+			Validations:      []admissionv1.Validation{{Expression: expression, Message: "this pod is not allowed"}},
 		},
 	}, metav1.CreateOptions{})
 	require.NoError(s.t, err)
@@ -103,12 +117,9 @@ func (s *fixture) rejectVersion(version string) {
 		},
 	}, metav1.CreateOptions{})
 	require.NoError(s.t, err)
-	probe := &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Name: "probe"},
-		Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "main", Image: "registry.example/agent:" + version}}},
-	}
+	probe := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "probe"}, Spec: *rejected}
 	s.eventually("the policy is in force", func() (bool, string) {
 		_, err := s.client.CoreV1().Pods(s.ns).Create(s.ctx, probe, metav1.CreateOptions{DryRun: []string{metav1.DryRunAll}})
-		return err != nil, ""
+		return strings.Contains(fmt.Sprint(err), "this pod is not allowed"), fmt.Sprint(err)
 	})
 }
