@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 )
@@ -32,6 +33,10 @@ type result struct {
 func (t *trial) evaluate() {
 	for ; t.ending == ""; t.ending = t.currentEnding() {
 		t.advance(step)
+		t.checkSilence()
+	}
+	if t.rule.policy != "" {
+		assert.Empty(t.tb, t.silence.fault, "%s waits in silence with seed %d", t.scenario, t.seed)
 	}
 	t.duration, t.correct = t.now-t.released, t.ending == complete
 	t.logf("%s", t.ending)

@@ -85,7 +85,6 @@ type scene struct {
 	isOver       bool // the mishap has ended
 	wasRolledOut bool
 	wasStable    bool
-	silence      silence
 }
 
 // play returns one of the outcomes, and the number of harmed nodes.

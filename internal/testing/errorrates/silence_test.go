@@ -9,7 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// This file checks in each cell that no wait is both silent and without an end. It reads only what a user sees.
+// This file checks in each cell and each noisy trial that no wait is both silent and without an end. It reads only what a user sees.
 
 // longestSilence is two deadlines, and the time that a fault needs to show on all nodes.
 const longestSilence = 12 * time.Minute
@@ -21,29 +21,29 @@ type silence struct {
 	fault   string // the first silence that was too long
 }
 
-func (s *scene) checkSilence() {
+func (t *trial) checkSilence() {
 	updated := 0
-	for _, n := range s.nodes {
+	for _, n := range t.nodes {
 		if n.daemon != nil && n.daemon.image == newImage {
 			updated++
 		}
 	}
-	switch q := &s.silence; {
-	case updated != q.updated || q.since < s.released || s.explainsWait():
-		q.since, q.updated = s.now, updated
-	case s.now-q.since > longestSilence && q.fault == "":
-		c := condition(s.ds, "Reconciling")
-		q.fault = fmt.Sprint("at ", s.cluster.Now().Format(time.TimeOnly), ", ", c.Reason, ": ", c.Message)
+	switch q := &t.silence; {
+	case updated != q.updated || q.since < t.released || t.explainsWait():
+		q.since, q.updated = t.now, updated
+	case t.now-q.since > longestSilence && q.fault == "":
+		c := condition(t.ds, "Reconciling")
+		q.fault = fmt.Sprint("at ", t.cluster.Now().Format(time.TimeOnly), ", ", c.Reason, ": ", c.Message)
 	}
 }
 
 var statedTime = regexp.MustCompile(`until (\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ)`)
 
 // explainsWait reports whether the update has ended or is Stalled, or waits for a stated time or for its user.
-func (s *scene) explainsWait() bool {
-	c := condition(s.ds, "Reconciling")
+func (t *trial) explainsWait() bool {
+	c := condition(t.ds, "Reconciling")
 	switch {
-	case s.reportsEnd(), condition(s.ds, "Stalled").Status == corev1.ConditionTrue:
+	case t.reportsEnd(), condition(t.ds, "Stalled").Status == corev1.ConditionTrue:
 		return true
 	case c.Reason == "AwaitingApproval", strings.Contains(c.Message, "so repair the cause"):
 		return true
@@ -53,5 +53,5 @@ func (s *scene) explainsWait() bool {
 		return false
 	}
 	until, err := time.Parse(time.RFC3339, match[1])
-	return err == nil && !until.Before(s.cluster.Now())
+	return err == nil && !until.Before(t.cluster.Now())
 }

@@ -51,6 +51,7 @@ type trial struct {
 
 	now, released, lastProgress time.Duration
 	timers                      map[time.Duration][]func()
+	silence                     silence
 }
 
 // run releases the new image in a new cluster.
