@@ -32,7 +32,7 @@ var imports = map[string][]string{
 	"internal/yamltext":               nil,
 	"daemonset/internal/plain":        nil,
 	"daemonset/internal/refusal":      nil,
-	"daemonset/internal/condition":    nil,
+	"daemonset/internal/condition":    {"internal/kube"},
 	"daemonset/internal/advice":       {"internal/storedtext", "internal/kube", "internal/pulls", "daemonset/internal/plain", "rollout", "rollout/policy", "internal/deploytool"},
 	"daemonset/internal/defaults":     {"internal/kube", "placement/fit"},
 	"daemonset/internal/method":       {"daemonset/internal/defaults", "rollout"},
