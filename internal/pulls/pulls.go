@@ -67,9 +67,14 @@ func ErrorOf(pull *corev1.Pod) (first Error) {
 	return first
 }
 
+// hidesCause reports whether a message is that of a kubelet before v1.32 between two tries. The next try shows the cause again.
+func hidesCause(message string) bool {
+	return strings.HasPrefix(message, "Back-off pulling image ") && strings.Count(message, " ") == 3
+}
+
 // causeIn returns what follows the last name of the image, because runtimes repeat the name and end with the cause.
 func causeIn(message, image string) string {
-	if strings.HasPrefix(message, "Back-off pulling image ") && strings.Count(message, " ") == 3 {
+	if hidesCause(message) {
 		return ""
 	}
 	for _, name := range []string{image + `": `, image + ": "} {
@@ -134,6 +139,9 @@ func answerIn(message string) string {
 func CanRecover(w *corev1.ContainerStateWaiting) bool {
 	if w == nil || !slices.Contains([]string{"ErrImagePull", "ImagePullBackOff", "RegistryUnavailable"}, w.Reason) {
 		return false
+	}
+	if hidesCause(w.Message) {
+		return true
 	}
 	e := Error{Reason: w.Reason, Cause: causeIn(w.Message, "")}
 	return !e.IsAboutImage() && !says(e.Cause, "no space left on device")

@@ -1,6 +1,7 @@
 package scenarios_test
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
@@ -34,5 +35,36 @@ func TestOnlyAnErrorAboutTheImageGetsTheShortWait(t *testing.T) {
 			l.sync()
 			require.Equal(t, isShort, l.rollback || l.plan.Rollout.Failed > 0)
 		})
+	}
+}
+
+// A kubelet before v1.32 shows the cause only for a moment after each try.
+func TestBackOffWithoutCauseWaitsForTheNextTry(t *testing.T) {
+	backOff := pullError("ImagePullBackOff", `Back-off pulling image "v2"`)
+	for _, c := range []struct {
+		name       string
+		next       corev1.PodStatus
+		after      time.Duration
+		wantFailed bool
+	}{
+		{"the registry is still down", pullError("ErrImagePull", resolving+"dial tcp 192.0.2.1:443: i/o timeout"), 10 * time.Second, false},
+		{"the image does not exist", pullError("ErrImagePull", resolving+"not found"), 10 * time.Second, true},
+		{"no try shows a cause", backOff, 4 * time.Minute, true},
+	} {
+		for _, nodes := range []int{1, 2, 4} {
+			t.Run(fmt.Sprint(c.name, "/", nodes), func(t *testing.T) {
+				l := newTimeline(t, nodes, 1, rollsBack)
+				l.release("v2")
+				l.runUntil(1)
+				failsAfter := func(d time.Duration, status corev1.PodStatus) bool {
+					l.changePodOn("n00", func(p *corev1.Pod) { p.Status = status })
+					l.now = l.now.Add(d)
+					l.sync()
+					return l.rollback || l.plan.Rollout.Failed > 0
+				}
+				require.False(t, failsAfter(2*time.Minute, backOff))
+				require.Equal(t, c.wantFailed, failsAfter(c.after, c.next))
+			})
+		}
 	}
 }
