@@ -333,3 +333,13 @@ func TestZoneThatIsLostWithTheLastPod(t *testing.T) {
 		require.Equal(t, rollback, l.rollback, minReadySeconds)
 	}
 }
+
+func TestRollbackContinuesBesideLostNodes(t *testing.T) {
+	l := newTimeline(t, 6, 1, production)
+	l.release("v2")
+	l.runUntil(6)
+	l.setNode("n05", corev1.ConditionUnknown)
+	l.run(30 * time.Minute)
+	require.True(t, l.rollback)
+	require.Equal(t, numberedNodes(5), l.nodesWith("v1"))
+}
