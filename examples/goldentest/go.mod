@@ -3,7 +3,7 @@ module github.com/daemonplan/daemonplan/examples/goldentest
 go 1.26.0
 
 require (
-	github.com/daemonplan/daemonplan v0.0.0-20261230214849-652e71d97aef
+	github.com/daemonplan/daemonplan v0.0.0-20261230234924-591fad99ebf6
 	k8s.io/api v0.37.2
 )
 
