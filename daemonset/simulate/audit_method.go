@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -80,12 +82,19 @@ func (s *simulation) isEarly(v *view, change nodeChange) bool {
 	}
 }
 
-// excusesPull reports whether the node had no room for its pull pod, and the release is stable or has a ready pod on another node.
+// excusesPull reports whether the node had no room for its pull pod, is not under pressure, and the release is stable or has a ready pod on another node.
 func (s *simulation) excusesPull(v *view) bool {
 	r := &s.attempt.Record
 	lacking, isFull := strings.CutPrefix(r.PullWaits[v.obj.Name].Rejection, "OutOf")
 	if !isFull || !slices.Contains([]string{"pods", "cpu", "memory"}, lacking) {
 		return false
 	}
+	if slices.ContainsFunc(v.obj.Spec.Taints, isPressure) {
+		return false
+	}
 	return r.Promoted || slices.ContainsFunc(s.nodes, func(n *node) bool { return n.view.count.updated > 0 && n.view.count.ready })
+}
+
+func isPressure(t corev1.Taint) bool {
+	return strings.HasPrefix(t.Key, "node.kubernetes.io/") && strings.HasSuffix(t.Key, "-pressure")
 }

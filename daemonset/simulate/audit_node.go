@@ -100,12 +100,27 @@ func (s *simulation) readPods(v *view) {
 		v.terms = s.policy.Node(v.obj, pods, s.clock())
 		s.expireAt(v.terms.Until)
 	}
+	v.terms.Exempt = cmp.Or(v.terms.Exempt, a.hasEnded(v, pods))
 	v.reached = !v.terms.Exempt && !v.downBefore && a.reaches(v, pods)
 	v.broken = slices.ContainsFunc(pods, func(p rollout.Pod) bool { return !p.Updated && s.isBroken(p, outage) })
 	a.readGate(v, pods)
 	v.skipped = a.Rules.SkipDown && v.down && !v.reached && !v.held
 	v.terms.Exempt = cmp.Or(v.terms.Exempt, v.skipped)
 	s.readBlame(v, pods)
+}
+
+// hasEnded reports whether the node is being deleted, and it or its updated pod has stopped working since then. It counts as removed.
+func (a *attempt) hasEnded(v *view, pods []rollout.Pod) bool {
+	deleted := v.obj.DeletionTimestamp
+	if deleted == nil || v.removed() || listed(a.Record.Failed, v.obj.Name) || listed(a.Record.Suspects, v.obj.Name) {
+		return false
+	}
+	if outage := rollout.Outage(v.obj); outage != nil {
+		return !outage.LastTransitionTime.Before(deleted)
+	}
+	return slices.ContainsFunc(pods, func(p rollout.Pod) bool {
+		return p.Updated && p.Health == rollout.NotReady && !rollout.ReadyChanged(p.Object).Before(deleted.Time)
+	})
 }
 
 // reaches reports whether the update has changed the node, whatever its taints are.

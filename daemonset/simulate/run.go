@@ -271,7 +271,7 @@ func (s *simulation) nextRecheck(plan daemonset.Plan) time.Time {
 	for now := s.clock(); plan.Rollout != nil; {
 		at := plan.Rollout.Recheck
 		if at.IsZero() || len(s.tasks) > 0 || s.policy.Update == nil || at.Sub(s.result.Start) > s.options.Limit ||
-			!at.Equal(s.policy.Update(rollout.Progress{}, now).Until) {
+			s.work >= s.options.Work || !at.Equal(s.policy.Update(rollout.Progress{}, now).Until) {
 			return at
 		}
 		snapshot, options := s.snapshot(), s.options.Plan
@@ -279,6 +279,7 @@ func (s *simulation) nextRecheck(plan daemonset.Plan) time.Time {
 			options = s.options.steering()
 		}
 		snapshot.Now, now = at, at
+		s.work++
 		var err error
 		if plan, err = daemonset.Compute(snapshot, options); err != nil || len(plan.Revisions) > 0 {
 			return at

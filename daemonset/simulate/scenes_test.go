@@ -93,3 +93,24 @@ func TestClosingWindowDoesNotHideApproval(t *testing.T) {
 	assert.NotEqual(t, simulate.LimitReached, r.Outcome)
 	assert.Equal(t, rollout.AwaitingApproval, r.Rollout.Phase)
 }
+
+func TestAuditExcusesPullOnlyOnFullNodeWithoutPressure(t *testing.T) {
+	o := faulty(simulate.Model{})
+	o.Limit = 5 * time.Minute
+	s := run(t, update(strategy{}, "prePull: true\npartition: 9"), o).Final
+	const last = "node-00009"
+	isViolation := func() bool {
+		plan, err := daemonset.Compute(s, annotated)
+		require.NoError(t, err)
+		i := slices.IndexFunc(s.Objects.Pods, func(p *corev1.Pod) bool { return p.Spec.NodeName == last })
+		plan.Deletes = []daemonset.PodDelete{{Node: last, Pod: daemonset.Ref{Name: s.Objects.Pods[i].Name}}}
+		changeRecord(t, s, &plan, func(r *rollout.Record) {
+			r.PullWaits = map[string]rollout.PullWait{last: {Since: s.Now, Rejection: "OutOfpods"}}
+		})
+		return slices.ContainsFunc(simulate.Audit(s, plan, annotated), func(v simulate.Violation) bool { return v.Rule == simulate.PolicyMethod })
+	}
+	assert.False(t, isViolation())
+	s.Objects.Nodes[9] = s.Objects.Nodes[9].DeepCopy()
+	s.Objects.Nodes[9].Spec.Taints = []corev1.Taint{{Key: corev1.TaintNodeDiskPressure, Effect: corev1.TaintEffectNoSchedule}}
+	assert.True(t, isViolation())
+}
