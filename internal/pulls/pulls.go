@@ -85,7 +85,8 @@ func causeIn(message, image string) string {
 	return strings.Join(strings.Fields(strings.TrimPrefix(message, "ErrImagePull: ")), " ")
 }
 
-// IsAboutImage reports whether a working node and registry would give the same error. An unknown cause is not about the image.
+// IsAboutImage reports whether a working node and registry would give the same error. An unfamiliar cause is not about
+// the image, but a missing one is.
 func (e Error) IsAboutImage() bool {
 	if e.Reason != "ErrImagePull" && e.Reason != "ImagePullBackOff" {
 		return slices.Contains([]string{"InvalidImageName", "ErrImageNeverPull", "SignatureValidationFailed", "CreateContainerConfigError"}, e.Reason)
@@ -140,7 +141,7 @@ func CanRecover(w *corev1.ContainerStateWaiting) bool {
 	if w == nil || !slices.Contains([]string{"ErrImagePull", "ImagePullBackOff", "RegistryUnavailable"}, w.Reason) {
 		return false
 	}
-	if hidesCause(w.Message) {
+	if hidesCause(w.Message) { // unlike for a pull pod, no record has the last cause
 		return true
 	}
 	e := Error{Reason: w.Reason, Cause: causeIn(w.Message, "")}

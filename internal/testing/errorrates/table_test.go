@@ -116,7 +116,7 @@ func TestMishaps(t *testing.T) {
 	checkScores(t, mishapsFile, played)
 }
 
-// TestLookAlikes shows that prePull never ends worse, because TestMishaps allows exactly the listed cells to be wrong.
+// TestLookAlikes shows that prePull ends worse only on a single full node, because TestMishaps allows exactly the listed cells to be wrong.
 func TestLookAlikes(t *testing.T) {
 	table, listed := cells(), lookAlikes(t)
 	for _, line := range listed {
