@@ -15,23 +15,22 @@ import (
 // noteUnsteady updates Record.Unsteady. A pod shows only its last change, so the record must remember an earlier one.
 func (a *advance) noteUnsteady() {
 	r, blocked := &a.next, a.unsteadyPodsBlockUpdate()
-	staying := []entry{stays}
+	staying := a.countEntries(inUnsteady, stays)
 	if blocked { // a pod that is available again must stay listed until its next turn
-		staying = []entry{stays, leaves}
+		staying += a.countEntries(inUnsteady, leaves)
 	}
 	joining := joins
 	if (blocked || a.oldPodsFillBudget()) && a.countEntries(inUnsteady, joins) == 0 {
 		joining = mayJoin
 	}
-	leaving := len(r.Unsteady)
-	for _, e := range staying {
-		leaving -= a.countEntries(inUnsteady, e)
-	}
 	grows := a.countEntries(inUnsteady, joining) > 0 && len(r.Unsteady) < maxUnsteady
-	if !grows && leaving == 0 {
+	if !grows && staying == len(r.Unsteady) {
 		return
 	}
-	kept := digestsOf(a.with(func(n *answers) bool { return slices.Contains(staying, n.entries[inUnsteady]) }))
+	kept := digestsOf(a.withEntry(inUnsteady, stays))
+	if blocked {
+		kept = append(kept, digestsOf(a.withEntry(inUnsteady, leaves))...)
+	}
 	next := map[Digest]time.Time{}
 	for _, n := range firstByName(a.withEntry(inUnsteady, joining), maxUnsteady-len(kept)) {
 		next[DigestOf(n.name)] = recordTime(a.in.Now)
