@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/internal/pulls"
 	"github.com/daemonplan/daemonplan/placement"
 	"github.com/daemonplan/daemonplan/rollout"
@@ -103,31 +102,6 @@ func (a *attempt) updatesWithout(n *node) bool {
 		since, patience = r.Started, min(pulls.Grace, patience)
 	}
 	return n.outcome.update.Terms().Exempt || awaited && !a.now.Before(since.Add(patience))
-}
-
-// promptInterval is the time between two writes of promptController.
-const promptInterval = 5 * time.Second
-
-// promptController changes the record again and again while steering waits for a pod, and the create of another node keeps failing.
-// kube-controller-manager v1.37.2 creates pods in no fixed order, skips the rest after a failure, and then backs off for up to
-// 16 minutes. Each change of a revision makes it try again at once.
-func (a *attempt) promptController(plan *Plan, r *rollout.Record) {
-	if !a.options.Steer || len(r.Awaited) == 0 {
-		return
-	}
-	keepsFailing := func(n *node) bool { return awaitedBefore(r, n.name) || n.outcome.update.Terms().Exempt }
-	waits := func(n *node) bool { return !keepsFailing(n) }
-	if !slices.ContainsFunc(a.lists.lacksPod, keepsFailing) || !slices.ContainsFunc(a.lists.lacksPod, waits) {
-		return
-	}
-	interval := promptInterval
-	if len(r.Failed) > 0 { // the template can be the cause, and that can last
-		interval = time.Minute
-	}
-	if !a.now.Before(r.LastAwaited.Add(interval)) {
-		r.LastAwaited = planTime(a.now).Truncate(time.Second)
-	}
-	plan.NextChange = kube.Earlier(plan.NextChange, r.LastAwaited.Add(interval))
 }
 
 // needsPod reports whether the node should run a pod, and has none at all.

@@ -47,7 +47,7 @@ func (a *attempt) nextPullWaits(plan *Plan, lastAwaited time.Time) (map[string]r
 }
 
 // listedNodes allocates nothing for the usual empty list.
-func listedNodes(waits map[string]rollout.PullWait) []string {
+func listedNodes[T any](waits map[string]T) []string {
 	if len(waits) == 0 {
 		return nil
 	}

@@ -19,7 +19,6 @@ func badNodeScenarios() []policyScenario {
 		{"full-disk-admission", 4, func(s policyFixture) { s.fullDiskOnFirstNode(controlplane.RejectedOn) }},
 		{"full-disks-pull", 4, func(s policyFixture) { s.fullDiskOnAllNodes(controlplane.NoSpaceOn) }},
 		{"full-disks-admission", 4, func(s policyFixture) { s.fullDiskOnAllNodes(controlplane.RejectedOn) }},
-		{"refused-node", 4, refusedNode},
 		{"canary-after-rejection", 4, canaryAfterRejection},
 	}
 }
@@ -65,8 +64,8 @@ func (s policyFixture) fullDiskOnAllNodes(symptom string) {
 	assert.Equal(s.t, 2, countSamePods(before, s.uids()), "the release has reached two nodes")
 }
 
-// refusedNode also checks that kube-controller-manager creates the other pods, although one create keeps failing.
-func refusedNode(s policyFixture) {
+// releaseBesideRefusedNode deploys a good release while the first node gets no pod, and returns the resource version of that change.
+func (s policyFixture) releaseBesideRefusedNode() string {
 	s.allowed = append(s.allowed, witness.OverBudget, witness.Missing) // a sick node uses no budget
 	s.install(bakingPolicy)
 	s.ageNodes()
@@ -74,12 +73,28 @@ func refusedNode(s policyFixture) {
 	s.rejectPodsFor(&pod)
 	s.kubectl("", "delete", "pod", pod.Name)
 	s.waitForEvent("FailedCreate")
+	return s.change(image("v2")).ResourceVersion
+}
 
+func refusedNodeIsLeftOut(s policyFixture) {
+	since := s.releaseBesideRefusedNode()
 	s.replaceInPolicy("1h", "1s")
-	since := s.change(image("v2")).ResourceVersion
 	s.waitForVersions("v2:3")
 	s.waitForMessage(steer.Complete, "left out: "+s.node(0))
 	assert.Equal(s.t, 2, s.worst(since), "the refused node, and one working node at a time")
+	assert.NotContains(s.t, s.events(), string(steer.Rejected))
+}
+
+// refusedNodeStallsLargeCluster needs more than 50 nodes. kube-controller-manager could skip the creates of the others for long.
+func refusedNodeStallsLargeCluster(s policyFixture) {
+	s.releaseBesideRefusedNode()
+	s.waitForMessage(steer.ProgressDeadlineExceeded, "it fails for these nodes: "+s.node(0))
+	s.assertConditions(stalled)
+	assert.Equal(s.t, "v1:50", s.versions())
+
+	s.kubectl("", "delete", "node", s.node(0))
+	s.waitWhileNotRejected("baking until")
+	assert.Equal(s.t, "v1:49 v2:1", s.versions())
 	assert.NotContains(s.t, s.events(), string(steer.Rejected))
 }
 

@@ -121,6 +121,7 @@ func wrongSelector(ds *appsv1.DaemonSet) {
 func controllerOnlyScenarios() []policyScenario {
 	const keepStable = manualCanary + "\nkeepStable: true"
 	return []policyScenario{
+		{"refused-node", 4, refusedNodeIsLeftOut},
 		{"surge-crashes-nodes", 10, func(s policyFixture) {
 			s.install("maxUnavailable: 2\nskipDownNodes: true", rollingUpdate(intstr.FromInt(0), intstr.FromInt(2)))
 			p := s.changeAndPredict(neverReady(badImage), simulate.Model{NodeLossRate: 1})
@@ -156,6 +157,7 @@ func controllerOnlyScenarios() []policyScenario {
 
 func steerOnlyScenarios() []policyScenario {
 	return []policyScenario{
+		{"refused-node", 51, refusedNodeStallsLargeCluster},
 		{"dsplan-status", 4, dsplanStatus},
 		{"keep-stable-refused", 2, func(s policyFixture) {
 			s.install("")

@@ -69,6 +69,8 @@
 //   - CauseUnclear: old pods fail too, and the updated pod has not worked for two deadlines.
 //   - PodNotCreated: with maxFailed, an undo has created no pod on the node for a deadline.
 //
+// With maxFailed, steering in a cluster of more than 50 nodes also has this phase while a node lacks its pod since before the release.
+//
 // An old pod that flaps in this way counts as broken if it blocks the update. If it is a stable pod, its node is sick, until the
 // pod has been ready for a deadline.
 //
