@@ -12,19 +12,23 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 )
 
-// Notes tell [Rules.Validate] and [Rules.Warning] about the functions of a policy. They do not change what the functions do.
+// Notes tell [Rules.Validate], [Rules.Warning] and [Decide] about the functions of a policy. They do not change what the functions do.
 // Package policy sets them, and your own policies need none.
 type Notes struct {
 	Err        error  // why the policy is invalid
 	Warning    error  // which part of the policy has no effect
 	GroupLabel string // the node label from which Terms.Group comes
 	Bakes      bool   // Terms.Pending waits for a bake time
+	ReadsNodes bool   // Policy.Node protects nodes by their labels or their state, so it needs Node.Object
 }
 
 // notesWith returns the notes of two combined rules. They name what [All] must drop.
 func (r *Rules) notesWith(o *Rules) Notes {
 	a, b := &r.Notes, &o.Notes // an invalid rule of o is an error even if All drops it
-	n := Notes{Err: cmp.Or(a.Err, o.Validate()), Warning: cmp.Or(a.Warning, b.Warning), GroupLabel: cmp.Or(a.GroupLabel, b.GroupLabel), Bakes: a.Bakes || b.Bakes}
+	n := Notes{
+		Err: cmp.Or(a.Err, o.Validate()), Warning: cmp.Or(a.Warning, b.Warning), GroupLabel: cmp.Or(a.GroupLabel, b.GroupLabel),
+		Bakes: a.Bakes || b.Bakes, ReadsNodes: a.ReadsNodes || b.ReadsNodes,
+	}
 	if first, second := r.Method.Gate, o.Method.Gate; n.Err == nil && clash(first, second) {
 		n.Err = &FieldError{"gate", fmt.Errorf("a policy can have only one, not %.80q and %.80q; let one program do both jobs", first, second)}
 	}

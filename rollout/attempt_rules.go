@@ -12,7 +12,7 @@ import (
 )
 
 // Rules are the parts of a [Policy] that depend on the [Record]. They apply only with an [Attempt], which package daemonset
-// always supplies. The zero value changes nothing.
+// always supplies; [Decide] says what happens without one. The zero value changes nothing.
 //
 // Some rules are pointers, so that a function of a policy can recognize its own rule in Attempt.Rules.
 type Rules struct {

@@ -66,6 +66,13 @@ type Wait struct {
 // while fewer than MaxUnavailable nodes are without an available pod. With surge, Decide creates an
 // updated pod next to the outdated one on at most MaxSurge nodes at a time. It deletes the outdated
 // pod when the updated pod is available.
+//
+// If a safeguard of the policy cannot be evaluated, no node starts to update, and the reason is [IncompleteInput]. These safeguards
+// of package rollout/policy need more than the health of the pods:
+//
+//   - Analysis, Gate, PrePull and InPlace need an Attempt. Use package daemonset for them.
+//   - Approval, Bake and MaxFailed need the Object of each updated pod, and that of its node.
+//   - CanaryNodes, Waves, PerGroup, Skip and CountCordoned need the Object of each eligible node.
 func Decide(in Input) Result {
 	c := choice{maxWaits: len(in.Nodes)}
 	for i := range in.Nodes {

@@ -13,7 +13,8 @@ import (
 // Node is a node with the pods of the DaemonSet on it.
 type Node struct {
 	Name string
-	// Object is the node itself. Only a [Policy] reads it. If it is nil, the policy has no terms for the node.
+	// Object is the node itself. Only a [Policy] reads it. If it is nil, the policy has no terms for the node, and [Decide]
+	// says which policies then wait.
 	Object *corev1.Node
 	// Eligible means that the node should run a pod. Updates without surge do not read it, and replace
 	// outdated pods on all nodes.

@@ -34,3 +34,22 @@ func TestBrokenAt(t *testing.T) {
 		assert.Equal(t, tt.want, rollout.BrokenAt(pod, 5*time.Minute), name)
 	}
 }
+
+// The time of the Ready condition is optional. The year 1 in its place would end each bake time and each deadline at once.
+func TestReadyChangedWithoutTime(t *testing.T) {
+	created := time.Date(2026, 3, 10, 12, 0, 0, 0, time.UTC)
+	restarted := created.Add(time.Hour)
+	for ready, afterStart := range map[corev1.ConditionStatus]time.Time{corev1.ConditionTrue: restarted, corev1.ConditionFalse: created} {
+		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.NewTime(created)}}
+		pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: ready}}
+		assert.Equal(t, created, rollout.ReadyChanged(pod))
+		assert.Equal(t, created.Add(time.Minute), rollout.BrokenAt(pod, time.Minute))
+
+		running := corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: metav1.NewTime(restarted)}}
+		pod.Status.ContainerStatuses = []corev1.ContainerStatus{{State: running}}
+		assert.Equal(t, afterStart, rollout.ReadyChanged(pod), "a new container begins to bake again, but gets no new deadline")
+
+		pod.Status.Conditions[0].LastTransitionTime = metav1.NewTime(created.Add(time.Second))
+		assert.Equal(t, created.Add(time.Second), rollout.ReadyChanged(pod), "a time in the condition takes precedence")
+	}
+}

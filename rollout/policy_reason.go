@@ -37,6 +37,8 @@ const (
 	GateClosed Reason = "GateClosed"
 	// PullFailed means that the node did not get the new images, so its outdated pod stays. See Method.PrePull.
 	PullFailed Reason = "PullFailed"
+	// IncompleteInput means that the [Input] lacks an Attempt or an object that a safeguard of the policy reads; see [Decide].
+	IncompleteInput Reason = "IncompleteInput"
 )
 
 // The reasons why an attempt leaves out a node, or waits for it. NodeDown, Misscheduled and PullFailed are such reasons too.

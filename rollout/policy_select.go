@@ -14,6 +14,10 @@ func (t *Totals) Pace() Pace { return t.pace }
 // readPace asks the policy for its pace. An attempt can stop the update, whatever that pace is.
 func (t *Totals) readPace(in *Input) {
 	t.pace, t.inWindow = Pace{}, Pace{}
+	if t.unjudged > 0 {
+		t.pace = Pace{Partition: AllNodes, Reason: IncompleteInput}
+		return
+	}
 	if in.Policy.Update != nil {
 		progress := t.progress
 		progress.Attempt = in.Attempt

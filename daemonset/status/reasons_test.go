@@ -29,7 +29,7 @@ func TestPhaseOfEachWait(t *testing.T) {
 	want := map[status.Phase]string{
 		status.Waiting: "Paused PartitionReached ProgramDecides Sick CauseUnclear",
 		status.Stalled: "CanaryIncomplete LowerRanksFirst GroupLimitReached TooManyUnavailable NodeDown Skipped InvalidPolicy UnreadableRecord " +
-			"OutsideWindow NoCanaryNodes Rejected CanariesLost TooManyFailed StillBroken Tolerated NodeNew NodeRemoved Exempt",
+			"OutsideWindow NoCanaryNodes Rejected CanariesLost TooManyFailed StillBroken Tolerated NodeNew NodeRemoved Exempt IncompleteInput",
 	}
 	for _, reason := range reasonsOfPolicies(t) {
 		got := phaseOfWait(t, rollout.Pace{Reason: reason})

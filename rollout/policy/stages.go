@@ -90,6 +90,7 @@ func CanaryNodes(selector labels.Selector) rollout.Policy {
 		}
 		return rollout.Pace{InOrder: true}
 	})
+	p.Rules.Notes.ReadsNodes = true
 	p.Node = rollout.WithoutRecord(func(node *corev1.Node, _ []rollout.Pod, _ time.Time) rollout.Terms {
 		if selector.Matches(labels.Set(node.Labels)) {
 			return rollout.Terms{Rank: -1_000_000} // below zero also after All has added the rank of a wave
@@ -111,6 +112,7 @@ func Waves(selectors ...labels.Selector) rollout.Policy {
 		stages[i] = &rollout.Stage{Selector: selector}
 	}
 	p := b.staged(stages, func(rollout.Progress) rollout.Pace { return rollout.Pace{InOrder: true} })
+	p.Rules.Notes.ReadsNodes = true
 	p.Node = rollout.WithoutRecord(func(node *corev1.Node, _ []rollout.Pod, _ time.Time) rollout.Terms {
 		wave := slices.IndexFunc(selectors, func(s labels.Selector) bool { return s.Matches(labels.Set(node.Labels)) })
 		if wave < 0 {
