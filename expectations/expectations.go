@@ -38,23 +38,52 @@ type write struct {
 	deletes bool
 	updated string    // resource version after an update
 	removed types.UID // last object with this name that was deleted before the response to the create
+	unnamed int       // creates with generateName that wait for their response; only for an object without a name
 }
 
 // ExpectCreation records that the caller creates an object. The caller must call it before it sends the
 // request, because the cache can show the object, and even its deletion, before the response arrives. After
 // the response, the caller must call [Expectations.Created].
-func (e *Expectations) ExpectCreation(o Object, now time.Time) { e.expect(o, write{}, now) }
+//
+// With generateName, leave the name empty, and pass the stored name to Created. If that object is deleted before the response
+// arrives, the caller waits for five minutes.
+func (e *Expectations) ExpectCreation(o Object, now time.Time) {
+	var w write
+	if o.Name == "" {
+		w.unnamed = e.writes[o].unnamed + 1
+	}
+	e.expect(o, w, now)
+}
 
 // Created records the UID of a created object, so that an older object with the same name does not satisfy
 // the expectation. If the create failed, the UID is empty.
 func (e *Expectations) Created(o Object, uid types.UID) {
-	w, ok := e.writes[o]
-	if !ok || uid == "" || uid == w.removed {
+	switch w, ok := e.writes[o]; {
+	case !ok || w.unnamed > 0:
+		e.createdUnnamed(o, uid)
+	case uid == "" || uid == w.removed:
 		delete(e.writes, o)
+	default:
+		w.uid = uid
+		e.writes[o] = w
+	}
+}
+
+// createdUnnamed records the response to a create with generateName, if there is one.
+func (e *Expectations) createdUnnamed(o Object, uid types.UID) {
+	request := o
+	request.Name = ""
+	waiting := e.writes[request].unnamed
+	if waiting == 0 {
 		return
 	}
-	w.uid = uid
-	e.writes[o] = w
+	delete(e.writes, request)
+	if waiting > 1 {
+		e.writes[request] = write{unnamed: waiting - 1}
+	}
+	if uid != "" {
+		e.writes[o] = write{uid: uid}
+	}
 }
 
 // Deleted records a delete event. No cache will show the object again.

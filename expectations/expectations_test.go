@@ -85,3 +85,43 @@ func waits(e *expectations.Expectations, now time.Time) bool {
 	_, ok := e.Unsatisfied(now, func(expectations.Object) *metav1.ObjectMeta { return nil })
 	return ok
 }
+
+func TestGenerateName(t *testing.T) {
+	cache := map[expectations.Object]*metav1.ObjectMeta{}
+	get := func(o expectations.Object) *metav1.ObjectMeta { return cache[o] }
+	unnamed, deadline := pod, start.Add(5*time.Minute)
+	unnamed.Name = ""
+
+	var e expectations.Expectations
+	e.ExpectCreation(unnamed, start)
+	e.ExpectCreation(unnamed, start)
+	require.Equal(t, expectations.Pending{Creates: 2, Deadline: deadline}, e.Pending(start, get))
+	e.Created(unnamed, "")
+	require.Equal(t, 1, e.Pending(start, get).Creates, "one create has failed")
+	e.Created(pod, "new")
+	require.Equal(t, 1, e.Pending(start, get).Creates, "the cache lacks the other pod")
+	cache[pod] = &metav1.ObjectMeta{UID: "new"}
+	require.Zero(t, e.Pending(start, get))
+
+	clear(cache)
+	e.Created(pod, "new")
+	require.Zero(t, e.Pending(start, get), "no create is left to which the response could belong")
+	e.ExpectCreation(unnamed, start)
+	e.Created(unnamed, "other")
+	require.Equal(t, 1, e.Pending(start, get).Creates, "without the stored name, no cache can show the pod")
+	require.Zero(t, e.Pending(deadline, get))
+}
+
+func TestPendingDeletes(t *testing.T) {
+	var e expectations.Expectations
+	for _, name := range []string{"c", "a", "gone", "b"} {
+		e.ExpectDeletion(expectations.Object{Kind: "Pod", NamespacedName: types.NamespacedName{Name: name}}, types.UID(name), start)
+	}
+	pending := e.Pending(start, func(o expectations.Object) *metav1.ObjectMeta {
+		if o.Name == "gone" {
+			return nil
+		}
+		return &metav1.ObjectMeta{UID: types.UID(o.Name)}
+	})
+	require.Equal(t, expectations.Pending{Deletes: []types.UID{"a", "b", "c"}, Deadline: start.Add(5 * time.Minute)}, pending)
+}

@@ -1,18 +1,38 @@
 package expectations
 
 import (
+	"slices"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// Pending contains the creations and deletions of pods that a snapshot may not show yet. Plans need it if
-// the caller counts expectations as Kubernetes does. The Driver of package clusterapi does not, because it waits
+// Pending contains the creations and deletions of pods that a snapshot may not show yet. [Expectations.Pending] returns it,
+// and callers can also count as Kubernetes does. The Driver of package clusterapi needs neither, because it waits
 // before it plans. The zero value means that the snapshot is complete.
 type Pending struct {
 	Creates  int         `json:"creates,omitempty"`
 	Deletes  []types.UID `json:"deletes,omitempty"` // sorted
 	Deadline time.Time   `json:"deadline,omitzero"` // when the caller no longer waits; zero means never
+}
+
+// Pending returns the writes that the cache does not show, for a snapshot of that cache. Each write other than a deletion counts as
+// a create. The arguments are those of [Expectations.Unsatisfied].
+func (e *Expectations) Pending(now time.Time, get func(Object) *metav1.ObjectMeta) Pending {
+	if _, stale := e.Unsatisfied(now, get); !stale {
+		return Pending{}
+	}
+	p := Pending{Deadline: e.deadline}
+	for _, w := range e.writes {
+		if w.deletes {
+			p.Deletes = append(p.Deletes, w.uid)
+		} else {
+			p.Creates += max(w.unnamed, 1)
+		}
+	}
+	slices.Sort(p.Deletes)
+	return p
 }
 
 // Satisfied reports whether a plan can create and delete pods at this time.
