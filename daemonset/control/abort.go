@@ -13,6 +13,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/advice"
+	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 	"github.com/daemonplan/daemonplan/daemonset/internal/refusal"
 	"github.com/daemonplan/daemonplan/daemonset/internal/revisiondata"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
@@ -118,7 +119,9 @@ func (c *Change) restoreTemplate(stable []byte, hash, tool string) error {
 		return refusal.Errorf("the stable revision %s contains no template; apply a manifest that works", hash)
 	}
 	data.Spec.Template["$patch"] = json.RawMessage(`"replace"`)
-	c.spec["template"] = data.Spec.Template
+	var metadata metav1.ObjectMeta
+	_ = json.Unmarshal(data.Spec.Template["metadata"], &metadata) // without readable metadata, there are no marks
+	c.spec["template"], c.marked = data.Spec.Template, plain.MarkedFields(metadata.Annotations)
 	c.Message = fmt.Sprintf("The template returns from revision %s to the stable revision %s.", c.order.hash, hash)
 	if tool != "" {
 		c.warn(advice.TemplateTaken(tool))

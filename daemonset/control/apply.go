@@ -26,7 +26,7 @@ func (c Change) ApplyTo(s daemonset.Snapshot) (daemonset.Snapshot, error) {
 	}
 	basis, sent := *c.basis, *stored
 	c.basis, basis.UID, sent.UID, sent.ResourceVersion = &basis, cmp.Or(basis.UID, "none"), cmp.Or(sent.UID, "none"), "none"
-	patch, err := c.Patch(&sent)
+	patch, err := c.patchOf(&sent)
 	if err != nil {
 		return daemonset.Snapshot{}, err
 	}

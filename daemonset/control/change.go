@@ -27,6 +27,7 @@ type Change struct {
 	basis       *appsv1.DaemonSet
 	annotations object // a nil value removes the annotation
 	spec        object
+	marked      []string // the fields that the template in spec has only as annotations; see plain.MarkedFields
 	order       order
 	stillPaused *Change // replaces this change if the order is not recorded; nil if the pause can end anyway
 }
@@ -40,7 +41,18 @@ func (c Change) Empty() bool { return len(c.annotations)+len(c.spec)+len(c.Pods)
 //
 // Pass the DaemonSet of the snapshot. After a conflict, read it again and pass that, because a running rollout often writes the
 // status. Patch returns an error if the spec or an annotation has changed since the snapshot.
+//
+// Patch also refuses to write a template whose unknown fields package dump has replaced by annotations. Decide again with the
+// objects of the cluster.
 func (c Change) Patch(ds *appsv1.DaemonSet) ([]byte, error) {
+	if len(c.marked) > 0 {
+		return nil, refusal.Errorf("the stable template comes from a dump that lacks its field %s, so nothing was written; "+
+			"read the revisions from the cluster, and try again", c.marked[0])
+	}
+	return c.patchOf(ds)
+}
+
+func (c *Change) patchOf(ds *appsv1.DaemonSet) ([]byte, error) {
 	if ds == nil || c.basis == nil || ds.UID == "" || ds.ResourceVersion == "" {
 		return nil, refusal.New("a patch needs a decision, and a DaemonSet with a UID and a resource version")
 	}
