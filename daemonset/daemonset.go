@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
+	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -88,7 +89,7 @@ func (ds *daemonSet) parseSpec(spec *appsv1.DaemonSetSpec) error {
 	ds.minReady = time.Duration(spec.MinReadySeconds) * time.Second
 	ds.onDelete = ds.strategy.Type == appsv1.OnDeleteDaemonSetStrategyType
 	ds.surge = ds.budget(1).MaxSurge > 0
-	ds.templateGeneration, _ = legacyGeneration(ds.obj)
+	ds.templateGeneration, _ = ds.legacyGeneration()
 	return nil
 }
 
@@ -129,9 +130,10 @@ func (ds *daemonSet) budget(desired int) rollout.Budget {
 
 // legacyGeneration returns the template generation from the annotation of extensions/v1beta1, in the
 // form of the pod label. If the annotation is not a number, Kubernetes uses only the revision hash.
-func legacyGeneration(obj *appsv1.DaemonSet) (string, error) {
-	text, ok := obj.Annotations[appsv1.DeprecatedTemplateGeneration]
-	if !ok {
+// A custom resource can have a copy of the annotation, but no API server increments that.
+func (ds *daemonSet) legacyGeneration() (string, error) {
+	text, ok := ds.obj.Annotations[appsv1.DeprecatedTemplateGeneration]
+	if !ok || kube.IsCustomOwner(ds.kind) {
 		return "", nil
 	}
 	generation, err := strconv.ParseInt(text, 10, 64)

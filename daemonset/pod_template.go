@@ -8,12 +8,18 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/placement"
 )
 
 // maxNameLength is the longest pod name prefix that the API server accepts in generateName.
 const maxNameLength = 253
+
+// daemonPodAnnotation tells cluster-autoscaler that a pod is a daemon. By default, it removes no node with any other pod of a
+// custom controller.
+const daemonPodAnnotation = "cluster-autoscaler.kubernetes.io/daemonset-pod"
 
 // podTemplate returns the template of new pods: that of the DaemonSet with the tolerations of daemon
 // pods and the labels of the revision.
@@ -55,6 +61,8 @@ func (ds *daemonSet) customize(o Options, node *corev1.Node, template *corev1.Po
 
 // Pod returns the pod to create for c. The caller owns it. The API server chooses its name. Pod returns
 // nil if the plan has no template, and then it has no creates either.
+//
+// The pod of a custom resource gets the annotation cluster-autoscaler.kubernetes.io/daemonset-pod, unless the template has it.
 func (p Plan) Pod(c PodCreate) *corev1.Pod {
 	if p.Template == nil {
 		return nil
@@ -65,7 +73,11 @@ func (p Plan) Pod(c PodCreate) *corev1.Pod {
 	} else {
 		template.Spec.Affinity = placement.PinTo(template.Spec.Affinity, c.Node)
 	}
-	return newPodObject(p.DaemonSetRef, p.ControllerReference(), template.DeepCopy())
+	pod := newPodObject(p.DaemonSetRef, p.ControllerReference(), template.DeepCopy())
+	if kube.IsCustomOwner(schema.GroupVersionKind(p.Owner)) && !metav1.HasAnnotation(pod.ObjectMeta, daemonPodAnnotation) {
+		metav1.SetMetaDataAnnotation(&pod.ObjectMeta, daemonPodAnnotation, "true")
+	}
+	return pod
 }
 
 // PodFor returns the pod that the DaemonSet creates on a node, which need not exist. The pod has no revision hash,

@@ -59,6 +59,23 @@ func TestUnknownTemplateFields(t *testing.T) {
 	}
 }
 
+// Until kube-controller-manager has created the revision, no policy can apply, and even a current pod looks outdated.
+func TestSteeringWaitsForRevisionWithUnknownField(t *testing.T) {
+	for _, policy := range []string{"{paused: true}", "{canary: {nodes: 1}}", "{}"} {
+		v1 := plantest.DaemonSet("demo/agent")
+		v2 := plantest.DaemonSet("demo/agent", plantest.Image("agent:v2"), plantest.OnDelete(), plantest.Policy(policy))
+		s := plantest.Snapshot(v2, v1, plantest.Node("a"), plantest.Node("b"), plantest.Pod(v1, "a"), plantest.Pod(v1, "b", plantest.NotReady()))
+		s.Objects.StoredTemplate = insertAfter(t, storedTemplate(t, v2), `"spec":{`, `"later":true,`)
+		plan, err := daemonset.Compute(s, daemonset.Options{Steer: true})
+		require.NoError(t, err)
+		require.Empty(t, plan.Deletes, policy)
+		require.Len(t, plan.Nodes, 2)
+		for _, node := range plan.Nodes {
+			require.Equal(t, daemonset.UnknownTemplateFields, node.Reason, policy)
+		}
+	}
+}
+
 func TestRemovedUnknownField(t *testing.T) {
 	ds := plantest.DaemonSet("demo/agent")
 	s := plantest.Snapshot(ds, ds, plantest.Node("a"))

@@ -20,7 +20,7 @@ func (c *cluster) planWarnings(plan *Plan) {
 			plan.Warnings = append(plan.Warnings, c.ds.warning(UnparsableNodeAffinity, err))
 		}
 	}
-	if _, err := legacyGeneration(c.ds.obj); err != nil {
+	if _, err := c.ds.legacyGeneration(); err != nil {
 		plan.Warnings = append(plan.Warnings, c.ds.warning(UnparsableGeneration, err))
 	}
 	c.planPolicyWarnings(plan)

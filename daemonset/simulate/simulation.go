@@ -18,6 +18,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 	"github.com/daemonplan/daemonplan/daemonset/internal/method"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
+	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/placement"
 	"github.com/daemonplan/daemonplan/rollout"
 	"github.com/daemonplan/daemonplan/rollout/policy"
@@ -290,6 +291,9 @@ func (s *simulation) findNode(name string) (index int, found bool) {
 func (s *simulation) isUpdated(p *pod) bool {
 	if hash := p.obj.Labels[appsv1.ControllerRevisionHashLabelKey]; hash != "" && hash == s.result.Revision.Hash || slices.Contains(s.equal, hash) {
 		return true
+	}
+	if kube.IsCustomOwner(s.options.Plan.Owner) {
+		return false
 	}
 	generation, err := strconv.ParseInt(s.planner.DaemonSet().Annotations[appsv1.DeprecatedTemplateGeneration], 10, 64)
 	return err == nil && !s.restores && p.obj.Labels["pod-template-generation"] == strconv.FormatInt(generation, 10) && !s.isOrphan(p)

@@ -8,6 +8,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 )
 
@@ -74,4 +75,9 @@ func DaemonSetCondition(ds *appsv1.DaemonSet, t appsv1.DaemonSetConditionType) a
 		}
 	}
 	return appsv1.DaemonSetCondition{}
+}
+
+// IsCustomOwner reports whether the owner of daemon pods is a custom resource. The empty kind stands for a DaemonSet.
+func IsCustomOwner(kind schema.GroupVersionKind) bool {
+	return !kind.Empty() && kind.GroupKind() != schema.GroupKind{Group: appsv1.GroupName, Kind: "DaemonSet"}
 }
