@@ -18,7 +18,7 @@ import (
 var (
 	errEarlierWrite     = errors.New("an earlier write of the plan failed")
 	errDaemonSetChanged = errors.New("the DaemonSet was deleted, recreated or is no longer selected")
-	errNoUID            = errors.New("clusterapi: the plan changes or deletes an object without its UID")
+	errNoUID            = errors.New("clusterapi: the plan changes or deletes an object without its UID; " + missingUIDHint)
 	errOtherDriver      = errors.New("clusterapi: the observation is from another Driver")
 )
 
@@ -51,6 +51,7 @@ func (d *Driver) Apply(ctx context.Context, o *Observation, plan daemonset.Plan)
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	a.result.requeueWithin(d.recordPlan(plan, a.now))
+	a.requestFollowUp()
 	a.recordRetryAfter()
 	return a.result, err
 }

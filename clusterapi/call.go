@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/internal/cutoff"
 )
 
 const (
@@ -14,13 +15,15 @@ const (
 	// client can delay the request by its own rate limit.
 	callTimeout = 2 * time.Minute
 	// shutdownTimeout is how long a running call may continue after the context of its sync is done. The Driver
-	// waits for the response, because a canceled create can still have taken effect.
+	// waits for the response, because a canceled create can still have taken effect. It does not wait once another replica can be
+	// the leader; see package cutoff.
 	shutdownTimeout = 10 * time.Second
 )
 
-// ErrAdapter means that a ClusterAPI broke its contract. In tests, the cause is often a fake client that
-// creates objects without UIDs.
+// ErrAdapter means that a ClusterAPI broke its contract. In tests, the cause is often an object without a UID in a fake client.
 var ErrAdapter = errors.New("the adapter broke the contract of ClusterAPI")
+
+const missingUIDHint = "a fake client sets no UID, so set metadata.uid of each object"
 
 // call runs one call with its time limit. It does not start the call if ctx is done.
 func call(ctx context.Context, f func(context.Context) error) error {
@@ -32,6 +35,7 @@ func call(ctx context.Context, f func(context.Context) error) error {
 	defer context.AfterFunc(ctx, func() {
 		time.AfterFunc(shutdownTimeout, cancel) //nolint:forbidigo // limits a wait, and decides nothing
 	})()
+	defer context.AfterFunc(cutoff.Of(ctx), cancel)()
 	return f(limited)
 }
 
@@ -49,7 +53,10 @@ func callForObject[A, T any, P pointer[T]](ctx context.Context, ref daemonset.Re
 	if got == nil {
 		return nil, fmt.Errorf("%w: neither an object nor an error was returned", ErrAdapter)
 	}
-	if got.GetUID() == "" || got.GetNamespace() != ref.Namespace || got.GetName() != ref.Name || ref.UID != "" && got.GetUID() != ref.UID {
+	if got.GetUID() == "" {
+		return nil, fmt.Errorf(`%w: %T %s/%s with UID "" was returned; %s`, ErrAdapter, got, got.GetNamespace(), got.GetName(), missingUIDHint)
+	}
+	if got.GetNamespace() != ref.Namespace || got.GetName() != ref.Name || ref.UID != "" && got.GetUID() != ref.UID {
 		return nil, fmt.Errorf("%w: %T %s/%s with UID %q was returned instead of %s/%s with UID %q",
 			ErrAdapter, got, got.GetNamespace(), got.GetName(), got.GetUID(), ref.Namespace, ref.Name, ref.UID)
 	}

@@ -21,6 +21,7 @@ func (a *applier) applyClaims(ctx context.Context) {
 	for _, claim := range a.plan.Claims {
 		a.write(ctx, Write{Verb: claimVerb(claim), Ref: claim.Ref}, func() error { return a.claim(ctx, claim) })
 	}
+	a.checkSelector(ctx)
 }
 
 func claimVerb(c daemonset.Claim) Verb {

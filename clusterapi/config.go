@@ -23,7 +23,8 @@ type Config struct {
 
 	// Incremental makes a sync cheap, because it reads only what changed since the previous one. The caller must
 	// pass every event of DaemonSets, pods, nodes and ControllerRevisions to an EventMapper of the Driver.
-	// Otherwise plans are wrong. With Options.Scheduling or Options.Surge, Incremental has no effect without AllPodEvents.
+	// Otherwise plans are wrong. Incremental has no effect until the Driver has an EventMapper. With Options.Scheduling or
+	// Options.Surge, it also has none without AllPodEvents.
 	Incremental bool
 
 	// AllPodEvents promises that the EventMapper gets the events of all pods that Observe returns, including OtherPods.
@@ -66,7 +67,7 @@ type Config struct {
 
 	Parallelism int              // number of parallel calls; zero means no limit, as in Kubernetes
 	Now         func() time.Time // nil means time.Now
-	Logger      *slog.Logger     // nil means no logs
+	Logger      *slog.Logger     // nil means no logs, and so no warnings about mistakes of the caller
 
 	// PermissionHint is added to the message about a forbidden pull, request or update in place. It can name a missing role.
 	PermissionHint string

@@ -29,7 +29,8 @@ import (
 // A Driver is safe for concurrent use; the package documentation says what can wait. Create it with [NewDriver].
 type Driver struct {
 	cfg    Config
-	warned atomic.Bool // whether the Driver has logged that OtherPods is missing
+	warned sync.Map    // the messages of warnOnce
+	mapped atomic.Bool // whether an EventMapper exists
 
 	// mu guards all fields below. Every event needs it, so loads, plans and all callbacks except Config.Now run without it.
 	mu          sync.Mutex
@@ -131,6 +132,7 @@ func (d *Driver) Observe(ctx context.Context, key types.NamespacedName) (*Observ
 	ds := s.planner.DaemonSet()
 	d.cfg.Backoff.Prune(now)
 	if err := d.postponed(s, now); err != nil {
+		d.checkCacheLag(ctx, s, err, now)
 		return nil, err
 	}
 	var selected bool
@@ -155,13 +157,8 @@ func (d *Driver) load(ctx context.Context, key types.NamespacedName, s *state) e
 	}
 	s.lostEvents = false
 	var objects daemonset.Objects
-	err := call(ctx, func(ctx context.Context) (err error) {
-		d.unlocked(func() { objects, err = d.cfg.API.Observe(ctx, key) })
-		return err
-	})
-	if ds := objects.DaemonSet; err == nil && (ds == nil || keyOf(nil, ds) != key || ds.UID == "") {
-		err = fmt.Errorf("%w: Observe returned no DaemonSet with this name and a UID", ErrAdapter)
-	}
+	var err error
+	d.unlocked(func() { objects, err = d.observe(ctx, key) })
 	switch {
 	case apierrors.IsNotFound(err):
 		d.forget(key)
@@ -174,21 +171,35 @@ func (d *Driver) load(ctx context.Context, key types.NamespacedName, s *state) e
 	}
 	s.uid = objects.DaemonSet.UID
 	d.unlocked(func() {
-		d.warnWithoutOtherPods(ctx, objects)
+		d.checkKind(ctx, objects.DaemonSet)
+		d.checkOtherPods(ctx, objects)
 		s.planner.Load(d.needed(objects))
 	})
-	s.loaded = d.cfg.Incremental
+	s.loaded = d.cfg.Incremental && d.mapped.Load() // without events, each plan would be for these objects
 	return nil
 }
 
-// warnWithoutOtherPods logs once that the adapter seems to read only the namespace of the DaemonSet.
-func (d *Driver) warnWithoutOtherPods(ctx context.Context, o daemonset.Objects) {
-	if d.cfg.Options.Scheduling == nil || d.cfg.Options.Occupancy != nil || o.OtherPods != nil ||
-		slices.ContainsFunc(o.Pods, func(pod *corev1.Pod) bool { return pod != nil && pod.Namespace != o.DaemonSet.Namespace }) ||
-		d.warned.Swap(true) {
-		return
+// observe calls Observe of the adapter. The error is NotFound only if the DaemonSet is missing.
+func (d *Driver) observe(ctx context.Context, key types.NamespacedName) (objects daemonset.Objects, err error) {
+	err = call(ctx, func(ctx context.Context) (err error) {
+		objects, err = d.cfg.API.Observe(ctx, key)
+		if !apierrors.IsNotFound(err) || kube.NameIn(err) == key.Name {
+			return err
+		}
+		// Observe also reads other objects, so the error can be about one of those.
+		if _, live := d.cfg.API.GetDaemonSet(ctx, key); !apierrors.IsNotFound(live) {
+			return errors.Join(kube.NeverNotFound(err), live)
+		}
+		return err
+	})
+	switch ds := objects.DaemonSet; {
+	case err != nil:
+	case ds == nil || keyOf(nil, ds) != key:
+		err = fmt.Errorf("%w: Observe returned no DaemonSet with this name", ErrAdapter)
+	case ds.UID == "":
+		err = fmt.Errorf("%w: Observe returned no DaemonSet with a UID; %s", ErrAdapter, missingUIDHint)
 	}
-	d.cfg.Logger.WarnContext(ctx, "Observe returned no OtherPods; without the pods of all namespaces, Options.Scheduling can bind pods to full nodes")
+	return objects, err
 }
 
 // needed returns the objects without the pods of other owners, unless plans depend on them.

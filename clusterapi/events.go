@@ -27,6 +27,7 @@ type EventMapper struct {
 
 // NewEventMapper returns an EventMapper that has seen no events.
 func (d *Driver) NewEventMapper() *EventMapper {
+	d.mapped.Store(true)
 	return &EventMapper{driver: d, index: events.NewDaemonSetIndex(d.cfg.Options)}
 }
 

@@ -76,6 +76,7 @@ func (a *applier) createPod(ctx context.Context, c daemonset.PodCreate) Write {
 	created, leaked := err == nil, false
 	if created {
 		w.Ref.UID = stored.UID
+		a.checkCreationTime(ctx, stored)
 		leaked, err = a.plan.CheckCreated(a.daemonSet, c, stored)
 	}
 	if leaked {

@@ -19,6 +19,14 @@ func (a *applier) storesRecord(change daemonset.RevisionChange) bool {
 	return change.OnlyRecord() || hasRecord && a.plan.Rollout != nil && change.Revision.Name == a.plan.Revision.Name
 }
 
+// requestFollowUp asks for the sync that acts on a new record or a rollback. A store without watches has no event for these writes.
+func (a *applier) requestFollowUp() {
+	written := a.result.Count(CreateRevision, Done) + a.result.Count(UpdateRevision, Done) + a.result.Count(RollBack, Done)
+	if a.plan.Rollout != nil && written > 0 {
+		a.result.requeueWithin(followUpDelay)
+	}
+}
+
 // lostRecord reports whether the current revision exists after this write, but may lack the planned record.
 func lostRecord(w Write) bool {
 	return w.Verb == UpdateRevision && w.Outcome == Failed || w.Verb == CreateRevision && w.Outcome == AlreadyDone

@@ -59,6 +59,26 @@ func TestRollback(t *testing.T) {
 	require.Equal(t, 2, w.count(clusterapi.RollBack, clusterapi.Done), "another update can be rolled back, too")
 }
 
+// TestRollbackWithoutEventsOfOwnWrites syncs only after a change of a pod, and after RequeueAfter.
+func TestRollbackWithoutEventsOfOwnWrites(t *testing.T) {
+	for _, more := range []string{"", "\nkeepSpec: true"} {
+		w := newRollbackCluster(t)
+		w.edit(func(ds *appsv1.DaemonSet) { ds.Annotations[policy.Annotation] += more })
+		w.update("bad")
+		w.deliver()
+		w.handlers.Revision = func(_, _ *appsv1.ControllerRevision) {}
+		w.handlers.DaemonSet = func(_, _ *appsv1.DaemonSet) {}
+		w.run(10 * time.Minute)
+		require.Equal(t, 2, w.count(clusterapi.DeletePod, clusterapi.Done), "the canary comes and goes")
+		require.Len(t, w.pods(), 4)
+		for _, pod := range w.pods() {
+			require.Equal(t, "registry.example/agent:v1", pod.Spec.Containers[0].Image, more)
+		}
+		_, due := w.runner.NextDue()
+		require.False(t, due, "the syncs end")
+	}
+}
+
 func TestRefusedRollback(t *testing.T) {
 	w := newRollbackCluster(t)
 	w.client.Inject(fake.Fault{Call: fake.PatchDaemonSet, Err: errWebhook})

@@ -16,6 +16,7 @@ import (
 const (
 	postponedDelay = 100 * time.Millisecond // before a postponed sync is tried again
 	takenNameDelay = time.Second            // before the next sync if another object has the name of a new one
+	followUpDelay  = time.Second            // before the sync that continues from a record or a rollback
 )
 
 // state is what the Driver remembers of one DaemonSet between syncs. Driver.mu guards it.
@@ -36,6 +37,8 @@ type state struct {
 
 	objects expectations.Expectations  // all writes except creations and deletions of pods
 	pods    *expectations.Expectations // creations and deletions of pods
+
+	staleSince time.Time // from when syncs have waited for these expectations; zero if they do not
 
 	// names contains, by node, the name of the last pod that the Driver tried to create there. An entry is
 	// removed when the cache shows the pod.
@@ -155,10 +158,12 @@ func (d *Driver) postponed(s *state, now time.Time) error {
 			return seen
 		})
 	}
-	if stale {
-		return &PostponedError{Reason: fmt.Sprintf("the cache does not show the last write to %s %s", o.Kind, o.Name), After: postponedDelay}
+	if !stale {
+		s.staleSince = time.Time{}
+		return nil
 	}
-	return nil
+	s.staleSince = cmp.Or(s.staleSince, now)
+	return &PostponedError{Reason: fmt.Sprintf("the cache does not show the last write to %s %s", o.Kind, o.Name), After: postponedDelay}
 }
 
 // reloadIfDifferent reloads the planners that have another version of a pod. A planner that was just loaded can be ahead of

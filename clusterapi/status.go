@@ -83,6 +83,7 @@ func (a *applier) updateStatus(ctx context.Context, ds *appsv1.DaemonSet) error 
 	stored, err := callForObject(ctx, a.plan.DaemonSetRef, a.cfg.API.UpdateStatus, ds)
 	if err == nil {
 		a.state.status.recordWrite(&a.daemonSet.Status, &ds.Status, a.now)
+		a.checkStoredStatus(ctx, ds.Status, stored.Status)
 	}
 	return a.updated(daemonset.DaemonSetKind, stored, err)
 }

@@ -3,15 +3,19 @@ package contract_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
+	"testing"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/daemonplan/daemonplan/clusterapi/contract"
 	"github.com/daemonplan/daemonplan/clusterapi/fake"
 	"github.com/daemonplan/daemonplan/daemonset"
 )
@@ -102,7 +106,42 @@ func policyDefects() map[string]defect {
 	} {
 		all["Observe drops "+field] = defect{part: "Observe returns what rollout policies read", message: field, adapter: drop}
 	}
+	for kind, drop := range map[string]func(*adapter){
+		"*v1.Node":               changeNodes(func(node *corev1.Node) { node.CreationTimestamp = metav1.Time{} }),
+		"*v1.Pod":                changePods(func(pod *corev1.Pod) { pod.CreationTimestamp = metav1.Time{} }),
+		"*v1.ControllerRevision": changeRevisions(func(r *appsv1.ControllerRevision) { r.CreationTimestamp = metav1.Time{} }),
+	} {
+		all["the store sets no creation time of a "+kind] = defect{
+			part: "Observe returns what rollout policies read", message: "the stored " + kind, adapter: drop, harness: withoutCreationTime(kind),
+		}
+	}
+	all["the store drops the times of conditions"] = defect{
+		part: "Observe returns what rollout policies read", message: "lastTransitionTime", harness: func(h *contract.Harness) {
+			update := h.UpdateStatus
+			h.UpdateStatus = func(t *testing.T, obj runtime.Object) {
+				t.Helper()
+				if pod, ok := obj.(*corev1.Pod); ok {
+					pod.Status.Conditions[0].LastTransitionTime = metav1.Time{}
+				}
+				update(t, obj)
+			}
+		},
+	}
 	return all
+}
+
+func withoutCreationTime(kind string) func(*contract.Harness) {
+	return func(h *contract.Harness) {
+		get := h.Get
+		h.Get = func(t *testing.T, obj runtime.Object) (runtime.Object, error) {
+			t.Helper()
+			stored, err := get(t, obj)
+			if err == nil && fmt.Sprintf("%T", stored) == kind {
+				stored.(metav1.Object).SetCreationTimestamp(metav1.Time{})
+			}
+			return stored, err
+		}
+	}
 }
 
 func createDefects() map[string]defect {

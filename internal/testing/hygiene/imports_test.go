@@ -28,6 +28,8 @@ var imports = map[string][]string{
 	"internal/deploytool":             nil,
 	"internal/lifecycle":              {"internal/kube"},
 	"internal/precondition":           nil,
+	"internal/cutoff":                 nil,
+	"internal/fakeclient":             {"daemonset"},
 	"internal/ptr":                    nil,
 	"internal/yamltext":               nil,
 	"daemonset/internal/plain":        nil,
@@ -52,7 +54,7 @@ var imports = map[string][]string{
 	"daemonset/control":               {"daemonset/internal/refusal", "daemonset/internal/revisiondata", "daemonset", "daemonset/steer", "daemonset/internal/condition", "daemonset/internal/inspect", "daemonset/internal/plain", "rollout", "rollout/policy", "internal/yamltext", "internal/deploytool", "daemonset/internal/advice"},
 	"daemonset/dump":                  {"internal/kube", "daemonset/steer", "daemonset/internal/inspect", "daemonset", "daemonset/internal/plain", "rollout/policy", "rollout", "internal/yamltext"},
 	"daemonset/plantest":              {"daemonset/internal/refusal", "daemonset/explain", "placement", "internal/hashtext", "daemonset", "daemonset/dump", "daemonset/steer", "rollout/policy", "daemonset/control", "daemonset/diff", "daemonset/simulate", "daemonset/internal/defaults", "daemonset/internal/inspect", "daemonset/internal/method", "internal/lifecycle", "internal/ptr", "rollout"},
-	"clusterapi":                      {"internal/kube", "internal/storedtext", "internal/pulls", "daemonset", "daemonset/events", "backoff", "expectations"}, // without placement and rollout, because it makes no decisions
+	"clusterapi":                      {"internal/cutoff", "internal/kube", "internal/storedtext", "internal/pulls", "daemonset", "daemonset/events", "backoff", "expectations"}, // without placement and rollout, because it makes no decisions
 	"clusterapi/steering":             {"internal/precondition", "internal/storedtext", "internal/kube", "clusterapi", "daemonset", "daemonset/steer", "placement", "rollout", "rollout/policy"},
 	"clusterapi/trim":                 {"internal/kube", "placement", "placement/fit", "internal/deploytool"},
 	"clusterapi/contract":             {"clusterapi", "daemonset", "placement"},
