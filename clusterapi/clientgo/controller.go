@@ -65,9 +65,13 @@ type Config struct {
 
 	Collectors []prometheus.Collector // more metrics for Handler
 
-	Name     string               // of the event source; empty means DefaultName
-	Recorder record.EventRecorder // nil means one that sends events to the API server
-	Logger   *slog.Logger         // nil means no logs
+	Name string // of the event source; empty means DefaultName
+
+	// Recorder publishes events. Nil means one that sends them to the API server. The default spam filter of client-go drops the
+	// events of phases after 25 events about pods. For your own Recorder, add the reason to its SpamKeyFunc, or set Driver.NoPodEvents.
+	Recorder record.EventRecorder
+	// Logger receives failed syncs and warnings. Set it, also in tests: nil means no logs, and Run does not return these errors.
+	Logger *slog.Logger
 }
 
 // Controller reconciles the DaemonSets of a cluster. Create it with [New].
@@ -98,6 +102,9 @@ func New(cfg Config) (*Controller, error) {
 	cfg.Runner.Cooldown = cmp.Or(cfg.Runner.Cooldown, 50*time.Millisecond)
 	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
 	cfg.Driver.Logger = cmp.Or(cfg.Driver.Logger, cfg.Logger)
+	if cfg.Driver.API != nil {
+		cfg.Logger.Warn("Config.Driver.API is ignored, because a Controller uses Config.Client")
+	}
 	if cfg.Factory == nil {
 		cfg.Factory = newFactory(cfg)
 	}
@@ -165,7 +172,7 @@ func (c *Controller) Run(ctx context.Context) error {
 	background, stop := context.WithCancel(context.WithoutCancel(ctx))
 	defer stop()
 	if c.api.Recorder == nil {
-		broadcaster := record.NewBroadcaster(record.WithContext(background))
+		broadcaster := record.NewBroadcaster(record.WithContext(background), record.WithCorrelatorOptions(record.CorrelatorOptions{SpamKeyFunc: spamKey}))
 		defer broadcaster.Shutdown()
 		broadcaster.StartRecordingToSink(&typedcorev1.EventSinkImpl{Interface: c.cfg.Client.CoreV1().Events("")})
 		c.api.Recorder = broadcaster.NewRecorder(scheme.Scheme, corev1.EventSource{Component: c.cfg.Name})
@@ -188,6 +195,12 @@ func (c *Controller) Run(ctx context.Context) error {
 		return nil
 	}
 	return c.election.run(ctx, c.runner.Run)
+}
+
+// spamKey gives each reason its own limit of 25 events, and then one in five minutes. By default, client-go v0.37.2 has one limit
+// for all normal events of an object, and the events about pods would use it up.
+func spamKey(event *corev1.Event) string {
+	return string(event.InvolvedObject.UID) + "/" + event.Type + "/" + event.Reason
 }
 
 func (c *Controller) waitForCaches(ctx context.Context, handled func() bool) error {

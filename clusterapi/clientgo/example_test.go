@@ -13,12 +13,9 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/util/uuid"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/kubernetes/fake"
 	"k8s.io/client-go/rest"
-	clienttesting "k8s.io/client-go/testing"
 
 	"github.com/daemonplan/daemonplan/clusterapi/clientgo"
 )
@@ -53,7 +50,7 @@ func ExampleController() { //nolint:testableexamples // it needs a cluster
 	}
 }
 
-// A test uses the fake clientset of client-go. This clientset creates objects without UIDs, so the test adds them.
+// A test uses the fake clientset of client-go. The objects that the test adds need a UID.
 func ExampleNew() {
 	labels := map[string]string{"app": "agent"}
 	client := fake.NewClientset(&corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "a"}}, &appsv1.DaemonSet{
@@ -63,15 +60,10 @@ func ExampleNew() {
 			Template: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels}},
 		},
 	})
-	client.PrependReactor("create", "*", func(action clienttesting.Action) (bool, runtime.Object, error) {
-		if object, ok := action.(clienttesting.CreateAction).GetObject().(metav1.Object); ok {
-			object.SetUID(uuid.NewUUID())
-		}
-		return false, nil, nil // the clientset handles the request
-	})
 	ctx, stop := context.WithCancel(context.Background())
 	controller, err := clientgo.New(clientgo.Config{
 		Client: client,
+		Logger: slog.Default(),
 		Runner: clusterapi.RunnerOptions{OnSync: func(r clusterapi.SyncRecord) {
 			fmt.Println(r.Result.Count(clusterapi.CreatePod, clusterapi.Done), "pod created")
 			stop()

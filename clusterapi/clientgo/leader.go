@@ -9,6 +9,7 @@ import (
 	"os"
 	"time"
 
+	"github.com/daemonplan/daemonplan/internal/cutoff"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/uuid"
 	"k8s.io/client-go/kubernetes"
@@ -27,7 +28,8 @@ const (
 // the leader now.
 var ErrLeadershipLost = errors.New("the leadership was lost")
 
-// LeaderConfig configures a leader election. Only the leader reconciles. Namespace and Name are required.
+// LeaderConfig configures a leader election. Only the leader reconciles. It cancels its running requests as soon as its lease
+// is lost or has expired. Namespace and Name are required.
 type LeaderConfig struct {
 	Namespace, Name string               // of the lease
 	Client          kubernetes.Interface // nil means Config.Client; its rate limit must not delay the lease
@@ -38,8 +40,9 @@ type LeaderConfig struct {
 
 type election struct {
 	elector  *leaderelection.LeaderElector
-	lock     *resourcelock.LeaseLock
+	lock     *timedLock
 	deadline time.Duration
+	retry    time.Duration
 	logger   *slog.Logger
 	started  chan context.Context // receives the context of the leadership
 }
@@ -54,18 +57,21 @@ func newElection(cfg Config) (*election, error) {
 		return nil, fmt.Errorf("clientgo: the identity in the leader election: %w", err)
 	}
 	identity := host + "_" + string(uuid.NewUUID())
-	e := &election{deadline: cmp.Or(leader.RenewDeadline, DefaultRenewDeadline), logger: cfg.Logger, started: make(chan context.Context, 1)}
-	e.lock = &resourcelock.LeaseLock{
+	e := &election{
+		deadline: cmp.Or(leader.RenewDeadline, DefaultRenewDeadline), retry: cmp.Or(leader.RetryPeriod, DefaultRetryPeriod),
+		logger: cfg.Logger, started: make(chan context.Context, 1),
+	}
+	e.lock = &timedLock{duration: cmp.Or(leader.LeaseDuration, DefaultLeaseDuration), Interface: &resourcelock.LeaseLock{
 		LeaseMeta:  metav1.ObjectMeta{Namespace: leader.Namespace, Name: leader.Name},
 		Client:     cmp.Or(leader.Client, cfg.Client).CoordinationV1(),
 		LockConfig: resourcelock.ResourceLockConfig{Identity: identity},
-	}
+	}}
 	e.elector, err = leaderelection.NewLeaderElector(leaderelection.LeaderElectionConfig{
 		Name:          cfg.Name,
 		Lock:          e.lock,
-		LeaseDuration: cmp.Or(leader.LeaseDuration, DefaultLeaseDuration),
+		LeaseDuration: e.lock.duration,
 		RenewDeadline: e.deadline,
-		RetryPeriod:   cmp.Or(leader.RetryPeriod, DefaultRetryPeriod),
+		RetryPeriod:   e.retry,
 		// ReleaseOnCancel would release the lease before the running syncs have ended.
 		Callbacks: leaderelection.LeaderCallbacks{
 			OnStartedLeading: func(ctx context.Context) { e.started <- ctx },
@@ -97,10 +103,13 @@ func (e *election) run(ctx context.Context, reconcile func(context.Context)) err
 		<-stopped
 		return nil
 	case leading := <-e.started:
-		working, cancel := context.WithCancel(leading)
-		defer context.AfterFunc(ctx, cancel)()
-		defer cancel()
-		reconcile(working)
+		for leading.Err() == nil && ctx.Err() == nil {
+			if e.lock.timeLeft() > 0 {
+				e.lead(ctx, leading, reconcile)
+			} else { // the elector soon renews the lease, or gives up
+				sleep(leading, e.retry)
+			}
+		}
 		if leading.Err() != nil {
 			return fmt.Errorf("clientgo: %w", ErrLeadershipLost)
 		}
@@ -111,6 +120,16 @@ func (e *election) run(ctx context.Context, reconcile func(context.Context)) err
 		e.logger.WarnContext(ctx, "the lease was not released, so the next leader must wait until it expires", "error", err)
 	}
 	return nil
+}
+
+// lead calls reconcile until ctx is done, or another replica can be the leader. Only in the first case can running calls finish.
+func (e *election) lead(ctx, leading context.Context, reconcile func(context.Context)) {
+	held, release := e.lock.untilExpiry(leading)
+	defer release()
+	working, cancel := context.WithCancel(held)
+	defer cancel()
+	defer context.AfterFunc(ctx, cancel)()
+	reconcile(cutoff.With(working, held))
 }
 
 func (e *election) release(ctx context.Context) error {

@@ -2,6 +2,7 @@ package clientgo_test
 
 import (
 	"context"
+	"log/slog"
 	"testing"
 	"time"
 
@@ -16,7 +17,7 @@ import (
 	"github.com/daemonplan/daemonplan/clusterapi/clientgo"
 )
 
-// docs/controllers.md shows isMine and run.
+// docs/controllers.md shows isMine, run and TestWithFakeClientset.
 
 func isMine(ds *appsv1.DaemonSet) bool { return ds.Labels["managed-by"] == "me" }
 
@@ -25,6 +26,7 @@ func run(ctx context.Context, client kubernetes.Interface) error {
 		Client: client,
 		Driver: clusterapi.Config{Select: isMine},
 		Leader: &clientgo.LeaderConfig{Namespace: "ops", Name: "my-controller"},
+		Logger: slog.Default(),
 	})
 	if err != nil {
 		return err
@@ -46,4 +48,15 @@ func TestManualController(t *testing.T) {
 	}, time.Minute, time.Millisecond)
 	stop()
 	require.NoError(t, <-ended)
+}
+
+func TestWithFakeClientset(t *testing.T) {
+	client := fake.NewClientset(plantest.DaemonSet("ops/agent"), plantest.Node("a"), plantest.Node("b"))
+	controller, err := clientgo.New(clientgo.Config{Client: client, Logger: slog.Default()})
+	require.NoError(t, err)
+	go func() { _ = controller.Run(t.Context()) }()
+	require.Eventually(t, func() bool {
+		ds, err := client.AppsV1().DaemonSets("ops").Get(t.Context(), "agent", metav1.GetOptions{})
+		return err == nil && ds.Status.CurrentNumberScheduled == 2
+	}, 30*time.Second, 10*time.Millisecond)
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/clusterapi"
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/internal/kube"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -72,7 +73,7 @@ func readJSON(ctx context.Context, request *rest.Request, into any) error {
 	result := request.SetHeader("Accept", runtime.ContentTypeJSON).Do(ctx)
 	body, err := result.Raw()
 	if err != nil {
-		return result.Error() // contains the message of the API server
+		return kube.OnlyObjectNotFound(result.Error()) // contains the message of the API server
 	}
 	return json.Unmarshal(body, into)
 }

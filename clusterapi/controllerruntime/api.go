@@ -8,6 +8,8 @@ import (
 
 	"github.com/daemonplan/daemonplan/clusterapi"
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/internal/fakeclient"
+	"github.com/daemonplan/daemonplan/internal/kube"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -55,6 +57,11 @@ func (a *API) Observe(ctx context.Context, key types.NamespacedName) (daemonset.
 		return daemonset.Objects{}, err
 	}
 	ds := as[appsv1.DaemonSet](object)
+	if a.Owner != nil {
+		if err := a.checkOwner(ds); err != nil {
+			return daemonset.Objects{}, err
+		}
+	}
 	template, err := a.storedTemplate(ctx, ds)
 	if err != nil {
 		return daemonset.Objects{}, err
@@ -70,13 +77,15 @@ func (a *API) Observe(ctx context.Context, key types.NamespacedName) (daemonset.
 	return daemonset.Objects{
 		DaemonSet: ds, StoredTemplate: template, Nodes: pointers(nodes.Items), Pods: pointers(pods.Items),
 		Revisions: pointers(revisions.Items), OtherPods: pointers(all.Items),
-	}, err
+	}, kube.NeverNotFound(err)
 }
 
+// pointers copies each item, because a pointer into the list would keep all items in memory.
 func pointers[T any](items []T) []*T {
 	list := make([]*T, len(items))
 	for i := range items {
-		list[i] = &items[i]
+		item := items[i]
+		list[i] = &item
 	}
 	return list
 }
@@ -94,7 +103,11 @@ func (a *API) GetRevision(ctx context.Context, key types.NamespacedName) (*appsv
 
 // CreatePod implements clusterapi.Writer.
 func (a *API) CreatePod(ctx context.Context, pod *corev1.Pod) (*corev1.Pod, error) {
-	return result(pod.DeepCopy(), func(p *corev1.Pod) error { return a.Client.Create(ctx, p) })
+	pod = pod.DeepCopy()
+	if err := a.Client.Create(ctx, pod); err != nil {
+		return nil, err
+	}
+	return fakeclient.Complete(ctx, pod, a.PatchPod)
 }
 
 // PatchPod implements clusterapi.Writer.
@@ -118,12 +131,16 @@ func (a *API) UpdatePod(ctx context.Context, ref daemonset.Ref, strategicPatch [
 
 // DeletePod implements clusterapi.Writer.
 func (a *API) DeletePod(ctx context.Context, ref daemonset.Ref) error {
-	return a.Client.Delete(ctx, &corev1.Pod{ObjectMeta: named(ref)}, client.Preconditions{UID: &ref.UID})
+	return kube.OnlyObjectNotFound(a.Client.Delete(ctx, &corev1.Pod{ObjectMeta: named(ref)}, client.Preconditions{UID: &ref.UID}))
 }
 
 // CreateRevision implements clusterapi.Writer.
 func (a *API) CreateRevision(ctx context.Context, revision *appsv1.ControllerRevision) (*appsv1.ControllerRevision, error) {
-	return result(revision.DeepCopy(), func(r *appsv1.ControllerRevision) error { return a.Client.Create(ctx, r) })
+	revision = revision.DeepCopy()
+	if err := a.Client.Create(ctx, revision); err != nil {
+		return nil, err
+	}
+	return fakeclient.Complete(ctx, revision, a.PatchRevision)
 }
 
 // UpdateRevision implements clusterapi.Writer.
@@ -141,7 +158,7 @@ func (a *API) PatchRevision(ctx context.Context, ref daemonset.Ref, mergePatch [
 
 // DeleteRevision implements clusterapi.Writer.
 func (a *API) DeleteRevision(ctx context.Context, ref daemonset.Ref) error {
-	return a.Client.Delete(ctx, &appsv1.ControllerRevision{ObjectMeta: named(ref)}, client.Preconditions{UID: &ref.UID})
+	return kube.OnlyObjectNotFound(a.Client.Delete(ctx, &appsv1.ControllerRevision{ObjectMeta: named(ref)}, client.Preconditions{UID: &ref.UID}))
 }
 
 // PatchDaemonSet implements clusterapi.Writer.
@@ -167,7 +184,7 @@ func (a *API) UpdateStatus(ctx context.Context, ds *appsv1.DaemonSet) (*appsv1.D
 	owner.SetUID(ds.UID)
 	owner.SetResourceVersion(ds.ResourceVersion)
 	if err := a.Client.Status().Update(ctx, owner); err != nil {
-		return nil, err
+		return nil, a.statusError(ctx, owner, err)
 	}
 	return convert(owner), nil
 }
@@ -190,7 +207,7 @@ func (a *API) RecordEvent(_ context.Context, about daemonset.Ref, event daemonse
 // result returns the object after the call, or nil if the call failed.
 func result[T any](object *T, call func(*T) error) (*T, error) {
 	if err := call(object); err != nil {
-		return nil, err
+		return nil, kube.OnlyObjectNotFound(err)
 	}
 	return object, nil
 }

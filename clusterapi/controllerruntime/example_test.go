@@ -3,24 +3,25 @@ package controllerruntime_test
 import (
 	"context"
 	"fmt"
+	"log/slog"
 
 	"github.com/daemonplan/daemonplan/clusterapi"
 	"github.com/daemonplan/daemonplan/clusterapi/trim"
+	"github.com/go-logr/logr"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/uuid"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
-	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/daemonplan/daemonplan/clusterapi/controllerruntime"
 )
 
 // A manager reconciles the DaemonSets that have an annotation.
 func ExampleSetupWithManager() { //nolint:testableexamples // it needs a cluster
+	ctrl.SetLogger(logr.FromSlogHandler(slog.Default().Handler())) // shows failed syncs
 	mgr, err := ctrl.NewManager(ctrl.GetConfigOrDie(), ctrl.Options{
 		LeaderElection:   true,
 		LeaderElectionID: "daemonplan",
@@ -42,7 +43,7 @@ func ExampleSetupWithManager() { //nolint:testableexamples // it needs a cluster
 	}
 }
 
-// A test uses the fake client of controller-runtime. This client creates objects without UIDs, so the test adds them.
+// A test uses the fake client of controller-runtime. The objects that the test adds need a UID.
 func ExampleAPI() {
 	labels := map[string]string{"app": "agent"}
 	ds := &appsv1.DaemonSet{
@@ -55,13 +56,8 @@ func ExampleAPI() {
 	c := fake.NewClientBuilder().
 		WithObjects(ds, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "a"}}).
 		WithStatusSubresource(ds).
-		WithInterceptorFuncs(interceptor.Funcs{
-			Create: func(ctx context.Context, c client.WithWatch, object client.Object, options ...client.CreateOption) error {
-				object.SetUID(uuid.NewUUID())
-				return c.Create(ctx, object, options...)
-			},
-		}).Build()
-	driver, err := clusterapi.NewDriver(clusterapi.Config{API: &controllerruntime.API{Client: c, Live: c}})
+		Build()
+	driver, err := clusterapi.NewDriver(clusterapi.Config{API: &controllerruntime.API{Client: c, Live: c}, Logger: slog.Default()})
 	if err != nil {
 		panic(err)
 	}

@@ -2,6 +2,7 @@ package controllerruntime_test
 
 import (
 	"context"
+	"log/slog"
 	"net/http"
 	"testing"
 
@@ -13,6 +14,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/client-go/rest"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	clientfake "sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/config"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/metrics/server"
@@ -68,4 +71,15 @@ func must[T any](v T, err error) T {
 		panic(err)
 	}
 	return v
+}
+
+// TestWithFakeClient is shown in docs/controllers.md.
+func TestWithFakeClient(t *testing.T) {
+	ds := plantest.DaemonSet("ops/agent")
+	c := clientfake.NewClientBuilder().WithObjects(ds, plantest.Node("a"), plantest.Node("b")).Build()
+	driver, err := clusterapi.NewDriver(clusterapi.Config{API: &controllerruntime.API{Client: c, Live: c}, Logger: slog.Default()})
+	require.NoError(t, err)
+	result, err := driver.Sync(t.Context(), client.ObjectKeyFromObject(ds))
+	require.NoError(t, err)
+	require.Equal(t, 2, result.Count(clusterapi.CreatePod, clusterapi.Done))
 }

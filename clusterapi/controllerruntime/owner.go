@@ -1,10 +1,18 @@
 package controllerruntime
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 
+	"github.com/daemonplan/daemonplan/internal/kube"
+	"github.com/daemonplan/daemonplan/rollout"
+	"github.com/daemonplan/daemonplan/rollout/policy"
 	appsv1 "k8s.io/api/apps/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
@@ -19,9 +27,12 @@ import (
 type Owner interface {
 	client.Object
 
-	// DaemonSet converts the resource. The DaemonSet has the ObjectMeta of the resource, and the last status that
-	// SetDaemonSetStatus received. It can share memory with the resource. The selector must never change, or the old
-	// pods lose their owner and keep running.
+	// DaemonSet converts the resource. The result can share memory with the resource, and should have the last status that
+	// SetDaemonSetStatus received. The selector must never change, or the old pods lose their owner and keep running.
+	//
+	// The identity always comes from the resource, so the metadata can be empty or have another name. In that case, the labels and
+	// annotations are added to those of the resource. Otherwise they replace those, except for the annotations with which users
+	// pause, approve, abort and retry. For a cluster-scoped resource, set the namespace of the pods, and never change it.
 	//
 	// Nil means that the resource cannot be converted. Such a resource, or one with an invalid DaemonSet, keeps its pods
 	// and gets a Warning event with the reason InvalidSpec, at most every 30 minutes for each generation.
@@ -43,7 +54,7 @@ func (a *API) newObject() client.Object {
 func (a *API) get(ctx context.Context, from client.Reader, key types.NamespacedName, options ...client.GetOption) (client.Object, error) {
 	object := a.newObject()
 	if err := from.Get(ctx, key, object, options...); err != nil {
-		return nil, err
+		return nil, kube.OnlyObjectNotFound(err)
 	}
 	return object, nil
 }
@@ -59,8 +70,55 @@ func as[T any](object client.Object) *T {
 
 // convert never returns nil, because the Driver needs the metadata to publish an event.
 func convert(owner Owner) *appsv1.DaemonSet {
-	if ds := owner.DaemonSet(); ds != nil {
-		return ds
+	resource := meta.AsPartialObjectMetadata(owner).ObjectMeta
+	built := owner.DaemonSet()
+	if built == nil {
+		return &appsv1.DaemonSet{ObjectMeta: resource}
 	}
-	return &appsv1.DaemonSet{ObjectMeta: meta.AsPartialObjectMetadata(owner).ObjectMeta}
+	ds := *built // can be the object in the cache
+
+	resource.Namespace = cmp.Or(resource.Namespace, built.Namespace)
+	if !sameVersion(&built.ObjectMeta, &resource) {
+		ds.ObjectMeta = resource
+		ds.Labels, ds.Annotations = labels.Merge(resource.Labels, built.Labels), labels.Merge(resource.Annotations, built.Annotations)
+	}
+	for _, key := range []string{policy.PausedAnnotation, policy.ApprovedAnnotation, rollout.OrderAnnotation} {
+		if value, ok := resource.Annotations[key]; ok && !metav1.HasAnnotation(ds.ObjectMeta, key) {
+			ds.Annotations = labels.Merge(ds.Annotations, labels.Set{key: value})
+		}
+	}
+	return &ds
+}
+
+// sameVersion reports whether both describe the same version of one object.
+func sameVersion(a, b *metav1.ObjectMeta) bool {
+	return a.Namespace == b.Namespace && a.Name == b.Name && a.UID == b.UID && a.ResourceVersion == b.ResourceVersion && a.Generation == b.Generation
+}
+
+// checkOwner returns an error if the pods of a cluster-scoped resource would have no namespace. It also gives the result of convert
+// the kind of the resource, so that the Driver can compare it with Options.Owner.
+func (a *API) checkOwner(ds *appsv1.DaemonSet) error {
+	kind, err := a.Client.GroupVersionKindFor(a.Owner)
+	if err != nil {
+		return err
+	}
+	ds.SetGroupVersionKind(kind)
+	if ds.Namespace != "" || ds.Spec.Selector == nil { // without a selector, the Driver reports a failed conversion
+		return nil
+	}
+	if namespaced, err := a.Client.IsObjectNamespaced(a.Owner); err == nil && !namespaced {
+		return fmt.Errorf("controllerruntime: %s is cluster-scoped, so its method DaemonSet must set the namespace of the pods", kind.Kind)
+	}
+	return nil
+}
+
+// statusError explains a failed write of the status. Without a status subresource, the API server says that the resource is missing.
+func (a *API) statusError(ctx context.Context, owner Owner, err error) error {
+	if err = kube.OnlyObjectNotFound(err); !apierrors.IsNotFound(err) {
+		return err
+	}
+	if _, err := a.get(ctx, a.Live, client.ObjectKeyFromObject(owner)); err != nil {
+		return err
+	}
+	return fmt.Errorf("controllerruntime: %T has no status subresource; enable it in the CRD, or with WithStatusSubresource of a fake client", owner)
 }

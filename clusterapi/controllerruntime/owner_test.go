@@ -26,7 +26,7 @@ var _ controllerruntime.Owner = (*agent)(nil)
 func (a *agent) DeepCopyObject() runtime.Object { return (*agent)((*appsv1.DaemonSet)(a).DeepCopy()) }
 
 func (a *agent) DaemonSet() *appsv1.DaemonSet {
-	ds := (*appsv1.DaemonSet)(a)
+	ds := withMetadata((*appsv1.DaemonSet)(a))
 	switch a.Spec.Template.Annotations["refused-by"] {
 	case "conversion":
 		return nil

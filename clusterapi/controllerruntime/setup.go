@@ -10,6 +10,7 @@ import (
 	"github.com/daemonplan/daemonplan/clusterapi"
 	"github.com/daemonplan/daemonplan/clusterapi/steering"
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/internal/cutoff"
 	"github.com/go-logr/logr"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -53,7 +54,7 @@ type Options struct {
 // manager.
 //
 // The cache of the manager must contain all nodes, and all pods and ControllerRevisions in the namespaces of the DaemonSets. If a
-// selector hides a pod, the controller creates another one. Pull pods have none of the labels of the template.
+// selector hides a pod, the controller waits for it, and logs a warning. After a restart, it creates another one. Pull pods have none of the labels of the template.
 //
 // The cache needs less memory if it transforms pods, nodes, DaemonSets and ControllerRevisions with package trim. All
 // controllers of the manager share this cache, so trim it only if the others need no more than it keeps. The same holds for
@@ -95,19 +96,25 @@ func SetupWithManager(mgr manager.Manager, options Options) (*clusterapi.Driver,
 			clusterapi.DefaultBaseRetryDelay, clusterapi.DefaultMaxRetryDelay)
 	}
 	options.Controller.MaxConcurrentReconciles = cmp.Or(options.Controller.MaxConcurrentReconciles, clusterapi.DefaultWorkers)
-	mapper := driver.NewEventMapper()
-	err = builder.ControllerManagedBy(mgr).
-		Named(options.Name).
-		WithOptions(options.Controller).
+	if err := options.addController(mgr, api, driver.NewEventMapper(), wrap(driver)); err != nil {
+		return nil, fmt.Errorf("controllerruntime: %w", err)
+	}
+	return driver, nil
+}
+
+func (o *Options) addController(mgr manager.Manager, api *API, mapper *clusterapi.EventMapper, syncer clusterapi.Syncer) error {
+	leading, end := context.WithCancel(context.Background()) //nolint:forbidigo // the manager has no context yet
+	if err := mgr.Add(leadership{mgr, end}); err != nil {
+		return err
+	}
+	return builder.ControllerManagedBy(mgr).
+		Named(o.Name).
+		WithOptions(o.Controller).
 		Watches(api.newObject(), eventHandler(api.daemonSetChanged(mapper))).
 		Watches(&corev1.Pod{}, eventHandler(mapper.Pod)).
 		Watches(&appsv1.ControllerRevision{}, eventHandler(mapper.Revision)).
 		Watches(&corev1.Node{}, eventHandler(mapper.Node)).
-		Complete(reconciler(wrap(driver)))
-	if err != nil {
-		return nil, fmt.Errorf("controllerruntime: %w", err)
-	}
-	return driver, nil
+		Complete(reconciler(leading, syncer))
 }
 
 // configureSyncer returns the function that turns the Driver into the Syncer of the work queue.
@@ -133,10 +140,10 @@ func (a *API) daemonSetChanged(mapper *clusterapi.EventMapper) func(prev, cur *a
 	}
 }
 
-// reconciler returns a Reconciler that runs one sync for each request.
-func reconciler(syncer clusterapi.Syncer) reconcile.Reconciler {
+// reconciler returns a Reconciler that runs one sync for each request. Its calls are canceled when leading is done.
+func reconciler(leading context.Context, syncer clusterapi.Syncer) reconcile.Reconciler {
 	return reconcile.Func(func(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
-		result, err := syncer.Sync(ctx, request.NamespacedName)
+		result, err := syncer.Sync(cutoff.With(ctx, leading), request.NamespacedName)
 		if err != nil {
 			return reconcile.Result{}, err // the rate limiter decides when to retry
 		}

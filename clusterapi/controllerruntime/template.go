@@ -10,6 +10,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/clusterapi"
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/internal/kube"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -30,7 +31,7 @@ func (a *API) storedTemplate(ctx context.Context, ds *appsv1.DaemonSet) (json.Ra
 		}
 		stored.SetGroupVersionKind(kind)
 		if err := a.Live.Get(ctx, client.ObjectKeyFromObject(ds), stored); err != nil {
-			return read, err
+			return read, kube.OnlyObjectNotFound(err)
 		}
 		for _, template := range templatesIn(reflect.TypeOf(a.newObject()), map[string]any{"spec": stored.Object["spec"]}) {
 			raw, err := json.Marshal(template)
