@@ -22,15 +22,15 @@ import (
 // slowLeader is a leader whose first create of a pod waits in the API server.
 type slowLeader struct {
 	stop     func() error
-	renew    atomic.Pointer[func() error] // runs in each renewal of the lease
-	canceled chan struct{}                // the leader has canceled the create
-	proceed  chan struct{}                // lets the create succeed
-	pods     atomic.Int32                 // how many creates were sent
+	renew    atomic.Value  // of the type func() error; runs in each renewal of the lease
+	canceled atomic.Bool   // the leader has canceled the create
+	proceed  chan struct{} // lets the create succeed
+	pods     atomic.Int32  // how many creates were sent
 }
 
 func startSlowLeader(t *testing.T, leaseDuration, renewDeadline time.Duration) *slowLeader {
 	t.Helper()
-	l := &slowLeader{canceled: make(chan struct{}), proceed: make(chan struct{})}
+	l := &slowLeader{proceed: make(chan struct{})}
 	server, leases := newServer(t, "a"), clientfake.NewClientset()
 	server.Refuse(func(r *http.Request) error {
 		if r.Method != http.MethodPost || !strings.HasSuffix(r.URL.Path, "/pods") || l.pods.Add(1) > 1 {
@@ -40,7 +40,7 @@ func startSlowLeader(t *testing.T, leaseDuration, renewDeadline time.Duration) *
 		r.Body = io.NopCloser(strings.NewReader(string(body)))
 		select {
 		case <-r.Context().Done():
-			close(l.canceled)
+			l.canceled.Store(true)
 			return context.Canceled
 		case <-l.proceed:
 			return nil
@@ -48,8 +48,8 @@ func startSlowLeader(t *testing.T, leaseDuration, renewDeadline time.Duration) *
 	})
 	leases.PrependReactor("update", "leases", func(clienttesting.Action) (bool, runtime.Object, error) {
 		var err error
-		if renew := l.renew.Load(); renew != nil {
-			err = (*renew)()
+		if renew, ok := l.renew.Load().(func() error); ok {
+			err = renew()
 		}
 		return err != nil, nil, err
 	})
@@ -67,18 +67,13 @@ func startSlowLeader(t *testing.T, leaseDuration, renewDeadline time.Duration) *
 // requireCanceled waits less than the ten seconds that a call gets in a shutdown.
 func (l *slowLeader) requireCanceled(t *testing.T) {
 	t.Helper()
-	select {
-	case <-l.canceled:
-	case <-time.After(9 * time.Second):
-		t.Fatal("the create continues, although another replica can be the leader")
-	}
+	require.Eventually(t, l.canceled.Load, 9*time.Second, tick, "the create continues, although another replica can be the leader")
 }
 
 func TestLostLeaseCancelsCalls(t *testing.T) {
 	t.Parallel()
 	l := startSlowLeader(t, time.Minute, time.Second)
-	refuse := func() error { return errors.New("no access") }
-	l.renew.Store(&refuse)
+	l.renew.Store(func() error { return errors.New("no access") })
 	l.requireCanceled(t)
 	require.ErrorIs(t, l.stop(), clientgo.ErrLeadershipLost)
 }
@@ -88,8 +83,7 @@ func TestExpiredLeaseCancelsCallsUntilItIsRenewed(t *testing.T) {
 	t.Parallel()
 	l := startSlowLeader(t, 3*time.Second, 2*time.Second)
 	answer := make(chan struct{})
-	hang := func() error { <-answer; return nil }
-	l.renew.Store(&hang)
+	l.renew.Store(func() error { <-answer; return nil })
 	func() {
 		defer close(answer)
 		l.requireCanceled(t)

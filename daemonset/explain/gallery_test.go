@@ -125,7 +125,8 @@ func TestGallery(t *testing.T) {
 	p, err = steer.Preview(s, daemonset.Options{Policy: policy.ForAll(policy.Skip(labels.SelectorFromSet(s.Objects.Nodes[0].Labels)))})
 	require.NoError(t, err)
 	g.addPlan("an update by an operator", s, p)
-	p.Nodes[0].Reason, p.Nodes[0].Exempt = daemonset.Reason(rollout.IncompleteInput), false // no plan has this reason
+	s, p = steeredByOperator(t)
+	p.Nodes[0].Reason = daemonset.Reason(rollout.IncompleteInput) // no plan has this reason
 	g.addPlan("a result of rollout.Decide", s, p)
 	for _, f := range crowdedNode(t) {
 		g.add(string(f.Code), "a crowded node", fmt.Sprintf("  because %s\n    %s\n", f.Text(), f.Remedy))
