@@ -172,6 +172,7 @@ func (d *Driver) load(ctx context.Context, key types.NamespacedName, s *state) e
 	s.uid = objects.DaemonSet.UID
 	d.unlocked(func() {
 		d.checkKind(ctx, objects.DaemonSet)
+		d.checkSteering(ctx, objects.DaemonSet)
 		d.checkOtherPods(ctx, objects)
 		s.planner.Load(d.needed(objects))
 	})
@@ -183,12 +184,8 @@ func (d *Driver) load(ctx context.Context, key types.NamespacedName, s *state) e
 func (d *Driver) observe(ctx context.Context, key types.NamespacedName) (objects daemonset.Objects, err error) {
 	err = call(ctx, func(ctx context.Context) (err error) {
 		objects, err = d.cfg.API.Observe(ctx, key)
-		if !apierrors.IsNotFound(err) || kube.NameIn(err) == key.Name {
-			return err
-		}
-		// Observe also reads other objects, so the error can be about one of those.
-		if _, live := d.cfg.API.GetDaemonSet(ctx, key); !apierrors.IsNotFound(live) {
-			return errors.Join(kube.NeverNotFound(err), live)
+		if apierrors.IsNotFound(err) {
+			return d.confirmNotFound(ctx, key, err)
 		}
 		return err
 	})
@@ -200,6 +197,18 @@ func (d *Driver) observe(ctx context.Context, key types.NamespacedName) (objects
 		err = fmt.Errorf("%w: Observe returned no DaemonSet with a UID; %s", ErrAdapter, missingUIDHint)
 	}
 	return objects, err
+}
+
+// confirmNotFound changes the type of an error that is about another object that Observe reads.
+func (d *Driver) confirmNotFound(ctx context.Context, key types.NamespacedName, notFound error) error {
+	if name := kube.NameIn(notFound); name == key.Name || name == key.String() {
+		return notFound
+	}
+	ds, err := d.cfg.API.GetDaemonSet(ctx, key)
+	if apierrors.IsNotFound(err) || err == nil && ds != nil && !d.cfg.Select(ds) {
+		return notFound
+	}
+	return errors.Join(kube.NeverNotFound(notFound), err)
 }
 
 // needed returns the objects without the pods of other owners, unless plans depend on them.

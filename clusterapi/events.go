@@ -32,7 +32,11 @@ func (d *Driver) NewEventMapper() *EventMapper {
 }
 
 // DaemonSet returns the key of the DaemonSet, unless Config.Select excludes it before and after the event.
+// If the key has changed, as it can for a cluster-scoped custom resource, the event counts as a delete and an add.
 func (m *EventMapper) DaemonSet(prev, cur *appsv1.DaemonSet) []types.NamespacedName {
+	if prev != nil && cur != nil && keyOf(prev, nil) != keyOf(nil, cur) {
+		return slices.Concat(m.DaemonSet(prev, nil), m.DaemonSet(nil, cur))
+	}
 	m.driver.daemonSetChanged(prev, cur)
 	selected := cur != nil && m.driver.cfg.Select(cur)
 	if !selected && (prev == nil || !m.driver.cfg.Select(prev)) {

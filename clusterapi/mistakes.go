@@ -26,10 +26,23 @@ func (d *Driver) warnOnce(ctx context.Context, message string, attributes ...any
 	}
 }
 
-// checkKind warns if the adapter reads a custom resource, and the pods would refer to a DaemonSet that does not exist.
+// checkKind warns if the adapter reads a custom resource, and the pods would refer to an owner that does not exist.
 func (d *Driver) checkKind(ctx context.Context, ds *appsv1.DaemonSet) {
-	if d.cfg.Options.Owner.Empty() && ds.Kind != "" && ds.Kind != string(daemonset.DaemonSetKind) {
-		d.warnOnce(ctx, "Observe returned a custom resource, but Options.Owner is empty; garbage collection will delete its pods", "kind", ds.Kind)
+	kind := ds.GroupVersionKind().GroupKind()
+	if kind.Kind != "" && kind.Kind != string(daemonset.DaemonSetKind) && kind != d.cfg.Options.Owner.GroupKind() {
+		d.warnOnce(ctx, "Options.Owner is not the kind of the custom resource, so garbage collection will delete its pods", "kind", kind.String())
+	}
+}
+
+// checkSteering warns if nobody follows the policy of a DaemonSet.
+func (d *Driver) checkSteering(ctx context.Context, ds *appsv1.DaemonSet) {
+	options := &d.cfg.Options
+	if options.Policy == nil || options.Steer || ds.Spec.UpdateStrategy.Type != appsv1.OnDeleteDaemonSetStrategyType {
+		return
+	}
+	if policy, _ := options.Policy(ds); !policy.IsZero() {
+		d.warnOnce(ctx, "with OnDelete, a rollout policy applies only to a program that steers; "+
+			"unless another one does, set Steering of the adapter, or use RollingUpdate", "daemonset", kube.KeyOf(ds).String())
 	}
 }
 
@@ -77,6 +90,6 @@ func (a *applier) checkSelector(ctx context.Context) {
 	a.cfg.API.RecordEvent(ctx, a.plan.DaemonSetRef, daemonset.Event{
 		Type: corev1.EventTypeWarning, Reason: "SelectorChanged",
 		Note: fmt.Sprintf("The selector no longer matches revision %s. Pods that it does not match lose their owner, and keep running. "+
-			"Delete them, or restore the selector.", a.result.Writes[i].Ref.Name),
+			"Delete them, and never change the selector.", a.result.Writes[i].Ref.Name),
 	})
 }

@@ -35,6 +35,12 @@ func TestMistakesAreLoggedOnce(t *testing.T) {
 		"none":          {},
 		"hidden pods":   {give: defectiveAPI{observe: func(o *daemonset.Objects) { o.Pods = nil }}, want: "no selector hides pods"},
 		"no other pods": {surge: daemonset.SurgeIfFits, want: "no OtherPods"},
+		"another kind": {want: "Options.Owner is not the kind", give: defectiveAPI{observe: func(o *daemonset.Objects) {
+			o.DaemonSet.APIVersion, o.DaemonSet.Kind = "other.example/v1", "NodeAgent"
+		}}},
+		"no steering": {want: "set Steering", give: defectiveAPI{observe: func(o *daemonset.Objects) {
+			o.DaemonSet.Spec.UpdateStrategy.Type = appsv1.OnDeleteDaemonSetStrategyType
+		}}},
 		"no creation time": {want: "no creationTimestamp", give: defectiveAPI{create: func(pod *corev1.Pod) *corev1.Pod {
 			pod.CreationTimestamp = metav1.Time{}
 			return pod
@@ -123,5 +129,18 @@ func TestNotFoundOfAnotherObject(t *testing.T) {
 		result, err = w.sync()
 		require.NoError(t, err, "an adapter need not name the DaemonSet in its error")
 		require.True(t, result.NotFound)
+	}
+}
+
+// A cache with a selector loses a DaemonSet that still exists.
+func TestNotFoundInFilteredCache(t *testing.T) {
+	for name, selected := range map[string]bool{agent.Name: true, agent.String(): true, "": false} {
+		w := newTestCluster(t, 1, func(c *clusterapi.Config) {
+			c.API = &failingObserver{c.API, apierrors.NewNotFound(appsv1.Resource("daemonsets"), name)}
+			c.Select = func(*appsv1.DaemonSet) bool { return selected }
+		})
+		result, err := w.sync()
+		require.NoError(t, err, name)
+		require.True(t, result.NotFound, name)
 	}
 }

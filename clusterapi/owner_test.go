@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/daemonplan/daemonplan/clusterapi"
 	"github.com/daemonplan/daemonplan/clusterapi/fake"
@@ -97,4 +98,20 @@ func TestInvalidOwnerEventsAreLimited(t *testing.T) {
 	require.Equal(t, 3, eventsAfter("daemonSet.spec"), "events expire")
 	w.restart(owner, func(c *clusterapi.Config) { c.DryRun = true })
 	require.Equal(t, 3, eventsAfter("daemonSet.spec"), "a dry run writes nothing")
+}
+
+// The DaemonSet of a cluster-scoped resource can move. The Driver must not go on with what it has loaded for the old key.
+func TestOwnerMovesToAnotherNamespace(t *testing.T) {
+	w := newTestCluster(t, 1, func(c *clusterapi.Config) { c.Incremental = true })
+	w.runUntilIdle()
+	prev, cur := w.daemonSet(), w.daemonSet()
+	cur.Namespace = "other"
+	require.NoError(t, fake.Delete[*appsv1.DaemonSet](w.cluster, agent, metav1.DeleteOptions{}))
+	w.client.Events() // the move replaces the event of the deletion
+
+	keys := w.driver.NewEventMapper().DaemonSet(prev, cur)
+	require.Equal(t, []types.NamespacedName{agent, {Namespace: "other", Name: agent.Name}}, keys)
+	result, err := w.driver.Sync(t.Context(), agent)
+	require.NoError(t, err)
+	require.True(t, result.NotFound)
 }

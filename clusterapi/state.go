@@ -143,6 +143,8 @@ func (d *Driver) forget(key types.NamespacedName) {
 // the writes of the Driver. A changed DaemonSet ends the requested delay.
 // It can also reload the planners of other DaemonSets; see reloadIfDifferent.
 func (d *Driver) postponed(s *state, now time.Time) error {
+	staleSince := cmp.Or(s.staleSince, now)
+	s.staleSince = time.Time{}
 	if s.lostEvents && d.cfg.Incremental { // they have ended expectations, although the planner does not show the writes
 		return &PostponedError{Reason: "too many events came during the load", After: time.Millisecond}
 	}
@@ -158,12 +160,11 @@ func (d *Driver) postponed(s *state, now time.Time) error {
 			return seen
 		})
 	}
-	if !stale {
-		s.staleSince = time.Time{}
-		return nil
+	if stale {
+		s.staleSince = staleSince
+		return &PostponedError{Reason: fmt.Sprintf("the cache does not show the last write to %s %s", o.Kind, o.Name), After: postponedDelay}
 	}
-	s.staleSince = cmp.Or(s.staleSince, now)
-	return &PostponedError{Reason: fmt.Sprintf("the cache does not show the last write to %s %s", o.Kind, o.Name), After: postponedDelay}
+	return nil
 }
 
 // reloadIfDifferent reloads the planners that have another version of a pod. A planner that was just loaded can be ahead of

@@ -36,7 +36,8 @@ func Example_pending() {
 	}
 	sync := func() {
 		now := plantest.Now()
-		snapshot := daemonset.Snapshot{Objects: cache, Pending: writes.Pending(now, fromCache), Now: now}
+		pending := writes.Pending(now, fromCache) // first, so that the objects are at least as new
+		snapshot := daemonset.Snapshot{Objects: cache, Pending: pending, Now: now}
 		plan, err := daemonset.Compute(snapshot, daemonset.Options{})
 		if err != nil {
 			panic(err)

@@ -56,7 +56,8 @@ func (e *Expectations) ExpectCreation(o Object, now time.Time) {
 }
 
 // Created records the UID of a created object, so that an older object with the same name does not satisfy
-// the expectation. If the create failed, the UID is empty.
+// the expectation. If the create failed, the UID is empty. With generateName, o needs the stored name; without it, the
+// expectation lasts for five minutes.
 func (e *Expectations) Created(o Object, uid types.UID) {
 	switch w, ok := e.writes[o]; {
 	case !ok || w.unnamed > 0:
@@ -74,7 +75,7 @@ func (e *Expectations) createdUnnamed(o Object, uid types.UID) {
 	request := o
 	request.Name = ""
 	waiting := e.writes[request].unnamed
-	if waiting == 0 {
+	if waiting == 0 || uid != "" && o.Name == "" {
 		return
 	}
 	delete(e.writes, request)

@@ -107,8 +107,9 @@ func TestGenerateName(t *testing.T) {
 	e.Created(pod, "new")
 	require.Zero(t, e.Pending(start, get), "no create is left to which the response could belong")
 	e.ExpectCreation(unnamed, start)
+	e.ExpectCreation(unnamed, start)
 	e.Created(unnamed, "other")
-	require.Equal(t, 1, e.Pending(start, get).Creates, "without the stored name, no cache can show the pod")
+	require.Equal(t, 2, e.Pending(start, get).Creates, "without the stored name, no cache can show the pod")
 	require.Zero(t, e.Pending(deadline, get))
 }
 

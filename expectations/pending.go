@@ -18,7 +18,8 @@ type Pending struct {
 }
 
 // Pending returns the writes that the cache does not show, for a snapshot of that cache. Each write other than a deletion counts as
-// a create. The arguments are those of [Expectations.Unsatisfied].
+// a create. The arguments are those of [Expectations.Unsatisfied]. Call Pending before you read the objects of the snapshot, or let get
+// read those objects. Otherwise a pod that arrives in between is neither pending nor in the snapshot.
 func (e *Expectations) Pending(now time.Time, get func(Object) *metav1.ObjectMeta) Pending {
 	if _, stale := e.Unsatisfied(now, get); !stale {
 		return Pending{}

@@ -70,11 +70,14 @@ type Wait struct {
 // If a safeguard of the policy cannot be evaluated, no node starts to update, and the reason is [IncompleteInput]. These safeguards
 // of package rollout/policy need more than the health of the pods:
 //
-//   - Analysis, Gate, PrePull and InPlace need an Attempt. Use package daemonset for them.
-//   - Approval, Bake and MaxFailed need the Object of each updated pod, and that of its node.
-//   - CanaryNodes, Waves, PerGroup, Skip and CountCordoned need the Object of each eligible node.
+//   - Gate, PrePull and InPlace need writes that a Result lacks. Use package daemonset for them.
+//   - Analysis and CanaryPerLabel need an Attempt with the Rules of the policy. With an Attempt, each pod needs its Object.
+//   - Approval, Bake and MaxFailed need the Object of the updated pods, and that of their nodes.
+//   - CanaryNodes, Waves, PerGroup, Skip and CountCordoned need the Object of each node.
+//   - Stages and MaxFailed count eligible nodes, so they need Node.Eligible.
 func Decide(in Input) Result {
 	c := choice{maxWaits: len(in.Nodes)}
+	c.totals.unjudged = toInt(in.cannotDecide())
 	for i := range in.Nodes {
 		u := in.Evaluate(&in.Nodes[i])
 		c.totals.Add(&u)

@@ -17,7 +17,7 @@ type Node struct {
 	// says which policies then wait.
 	Object *corev1.Node
 	// Eligible means that the node should run a pod. Updates without surge do not read it, and replace
-	// outdated pods on all nodes.
+	// outdated pods on all nodes. With a [Policy], always set it, because only eligible nodes count for the [Progress].
 	Eligible bool
 	// SurgeFit says whether an updated pod can run next to the outdated one. Only updates with surge
 	// read it.

@@ -7,30 +7,51 @@ import "slices"
 func (in *Input) lacksInput(n *Node) bool {
 	rules := &in.Policy.Rules
 	switch {
+	case in.dropsRule():
+		return true
+	case rules.Notes.ReadsNodes && n.Object == nil:
+		return n.Eligible || in.Attempt == nil // an Attempt knows that the node was removed
 	case in.Attempt != nil:
 		return slices.ContainsFunc(n.Pods, func(p Pod) bool { return p.Object == nil })
-	case in.Policy.needsAttempt():
+	}
+	return n.Eligible && slices.ContainsFunc(n.Pods, func(p Pod) bool { return rules.judges(&p) && (p.Object == nil || n.Object == nil) })
+}
+
+// cannotDecide reports whether [Decide] would skip a safeguard, although no single node lacks input.
+func (in *Input) cannotDecide() bool {
+	rules := &in.Policy.Rules
+	if rules.Method != (Method{}) { // a delete would skip the pull and the gate
 		return true
-	case !n.Eligible: // without an Attempt, the node does not count for the progress
+	}
+	countsNodes := len(rules.Stages) > 0 || rules.MaxFailed != nil
+	return countsNodes && in.Attempt == nil && !slices.ContainsFunc(in.Nodes, func(n Node) bool { return n.Eligible })
+}
+
+// dropsRule reports whether the policy has a safeguard that neither the Attempt nor a function of the policy applies.
+func (in *Input) dropsRule() bool {
+	wanted, applied := &in.Policy.Rules, &Rules{}
+	if in.Attempt != nil {
+		applied = &in.Attempt.Rules
+	}
+	dropsStages := len(wanted.Stages) > len(applied.Stages)
+	switch {
+	case wanted.Analysis && !applied.Analysis, wanted.Method.and(applied.Method) != applied.Method:
+		return true
+	case dropsStages && slices.ContainsFunc(wanted.Stages, func(s *Stage) bool { return s.PerLabel != "" }):
+		return true
+	case dropsStages && in.Policy.Update == nil:
+		return true
+	}
+	return in.Policy.Node == nil && applied.Approval == nil && applied.MaxFailed == nil && (wanted.Approval != nil || wanted.MaxFailed != nil)
+}
+
+// judges reports whether the update depends on more than the health of the pod.
+func (r *Rules) judges(p *Pod) bool {
+	switch {
+	case !p.Updated || p.Terminating:
 		return false
-	case rules.Notes.ReadsNodes && n.Object == nil:
-		return true
+	case p.available():
+		return r.Approval != nil || r.Notes.Bakes
 	}
-	unreadable := func(p Pod) bool { return p.Updated && !p.Terminating && (p.Object == nil || n.Object == nil) }
-	return rules.judgesPods() && slices.ContainsFunc(n.Pods, unreadable)
+	return !p.ready() && r.MaxFailed != nil
 }
-
-// needsAttempt reports whether the policy has a safeguard that its functions do not apply.
-func (p *Policy) needsAttempt() bool {
-	switch rules := &p.Rules; {
-	case rules.Analysis, rules.Method != Method{}:
-		return true
-	case p.Node == nil && rules.judgesPods():
-		return true
-	default:
-		return p.Update == nil && len(rules.Stages) > 0
-	}
-}
-
-// judgesPods reports whether the update depends on more than the health of an updated pod.
-func (r *Rules) judgesPods() bool { return r.Approval != nil || r.MaxFailed != nil || r.Notes.Bakes }

@@ -37,7 +37,7 @@ const (
 	GateClosed Reason = "GateClosed"
 	// PullFailed means that the node did not get the new images, so its outdated pod stays. See Method.PrePull.
 	PullFailed Reason = "PullFailed"
-	// IncompleteInput means that the [Input] lacks an Attempt or an object that a safeguard of the policy reads; see [Decide].
+	// IncompleteInput means that the [Input] lacks something that a safeguard of the policy needs; see [Decide].
 	IncompleteInput Reason = "IncompleteInput"
 )
 

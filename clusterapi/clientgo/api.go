@@ -41,7 +41,8 @@ func (a *API) GetDaemonSet(ctx context.Context, key types.NamespacedName) (*apps
 
 // GetRevision implements clusterapi.Reader.
 func (a *API) GetRevision(ctx context.Context, key types.NamespacedName) (*appsv1.ControllerRevision, error) {
-	return a.Client.AppsV1().ControllerRevisions(key.Namespace).Get(ctx, key.Name, metav1.GetOptions{})
+	revision, err := a.Client.AppsV1().ControllerRevisions(key.Namespace).Get(ctx, key.Name, metav1.GetOptions{})
+	return revision, kube.OnlyObjectNotFound(err)
 }
 
 // CreatePod implements clusterapi.Writer.
@@ -88,7 +89,8 @@ func (a *API) CreateRevision(ctx context.Context, revision *appsv1.ControllerRev
 // UpdateRevision implements clusterapi.Writer.
 func (a *API) UpdateRevision(ctx context.Context, revision *appsv1.ControllerRevision) (*appsv1.ControllerRevision, error) {
 	sent := *revision // as in CreatePod
-	return a.Client.AppsV1().ControllerRevisions(revision.Namespace).Update(ctx, &sent, metav1.UpdateOptions{})
+	stored, err := a.Client.AppsV1().ControllerRevisions(revision.Namespace).Update(ctx, &sent, metav1.UpdateOptions{})
+	return stored, kube.OnlyObjectNotFound(err)
 }
 
 // PatchRevision implements clusterapi.Writer.

@@ -65,7 +65,7 @@ func (c *Caches) daemonSet(ctx context.Context, key types.NamespacedName) (*apps
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	object, exists, err := c.daemonSets.GetIndexer().GetByKey(key.String())
+	object, exists, err := c.daemonSets.GetIndexer().GetByKey(cache.ObjectName(key).String())
 	if err != nil {
 		return nil, err
 	}

@@ -61,7 +61,9 @@ func newElection(cfg Config) (*election, error) {
 		deadline: cmp.Or(leader.RenewDeadline, DefaultRenewDeadline), retry: cmp.Or(leader.RetryPeriod, DefaultRetryPeriod),
 		logger: cfg.Logger, started: make(chan context.Context, 1),
 	}
-	e.lock = &timedLock{duration: cmp.Or(leader.LeaseDuration, DefaultLeaseDuration), Interface: &resourcelock.LeaseLock{
+	duration := cmp.Or(leader.LeaseDuration, DefaultLeaseDuration)
+	stored := cmp.Or(duration.Truncate(time.Second), duration) // a lease contains whole seconds
+	e.lock = &timedLock{duration: stored, Interface: &resourcelock.LeaseLock{
 		LeaseMeta:  metav1.ObjectMeta{Namespace: leader.Namespace, Name: leader.Name},
 		Client:     cmp.Or(leader.Client, cfg.Client).CoordinationV1(),
 		LockConfig: resourcelock.ResourceLockConfig{Identity: identity},
@@ -69,7 +71,7 @@ func newElection(cfg Config) (*election, error) {
 	e.elector, err = leaderelection.NewLeaderElector(leaderelection.LeaderElectionConfig{
 		Name:          cfg.Name,
 		Lock:          e.lock,
-		LeaseDuration: e.lock.duration,
+		LeaseDuration: duration,
 		RenewDeadline: e.deadline,
 		RetryPeriod:   e.retry,
 		// ReleaseOnCancel would release the lease before the running syncs have ended.
@@ -103,13 +105,7 @@ func (e *election) run(ctx context.Context, reconcile func(context.Context)) err
 		<-stopped
 		return nil
 	case leading := <-e.started:
-		for leading.Err() == nil && ctx.Err() == nil {
-			if e.lock.timeLeft() > 0 {
-				e.lead(ctx, leading, reconcile)
-			} else { // the elector soon renews the lease, or gives up
-				sleep(leading, e.retry)
-			}
-		}
+		e.lead(ctx, leading, reconcile)
 		if leading.Err() != nil {
 			return fmt.Errorf("clientgo: %w", ErrLeadershipLost)
 		}
@@ -122,14 +118,29 @@ func (e *election) run(ctx context.Context, reconcile func(context.Context)) err
 	return nil
 }
 
-// lead calls reconcile until ctx is done, or another replica can be the leader. Only in the first case can running calls finish.
+// lead calls reconcile until ctx or leading is done, and interrupts it while the lease is expired.
 func (e *election) lead(ctx, leading context.Context, reconcile func(context.Context)) {
-	held, release := e.lock.untilExpiry(leading)
-	defer release()
-	working, cancel := context.WithCancel(held)
-	defer cancel()
-	defer context.AfterFunc(ctx, cancel)()
-	reconcile(cutoff.With(working, held))
+	active, stop := eitherDone(leading, ctx)
+	defer stop()
+	for active.Err() == nil {
+		if e.lock.timeLeft() <= 0 { // the elector soon renews the lease, or gives up
+			e.logger.WarnContext(ctx, "the lease has expired, so no sync runs until it is renewed")
+			sleep(active, e.retry)
+			continue
+		}
+		held, release := e.lock.untilExpiry(leading)
+		working, cancel := eitherDone(held, ctx)
+		reconcile(cutoff.With(working, held)) // after ctx is done, running calls can finish while the lease is held
+		cancel()
+		release()
+	}
+}
+
+// eitherDone returns a child of parent that also ends with the other context.
+func eitherDone(parent, other context.Context) (context.Context, context.CancelFunc) {
+	child, cancel := context.WithCancel(parent)
+	stop := context.AfterFunc(other, cancel)
+	return child, func() { stop(); cancel() }
 }
 
 func (e *election) release(ctx context.Context) error {

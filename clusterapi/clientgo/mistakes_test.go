@@ -47,7 +47,8 @@ func TestOther404IsNoDeletion(t *testing.T) {
 	errs := func() []error {
 		_, getErr := api.GetDaemonSet(t.Context(), types.NamespacedName{Namespace: "ops", Name: "missing"})
 		_, patchErr := api.PatchPod(t.Context(), missing, []byte(`{"metadata":{"uid":"1"}}`))
-		return []error{getErr, patchErr, api.DeletePod(t.Context(), missing), api.DeleteRevision(t.Context(), missing)}
+		_, revisionErr := api.GetRevision(t.Context(), types.NamespacedName{Namespace: "ops", Name: "missing"})
+		return []error{getErr, patchErr, revisionErr, api.DeletePod(t.Context(), missing), api.DeleteRevision(t.Context(), missing)}
 	}
 	for i, err := range errs() {
 		require.True(t, apierrors.IsNotFound(err), "call %d: %v", i, err)
@@ -63,7 +64,7 @@ func TestOther404IsNoDeletion(t *testing.T) {
 
 // TestUpdateWithFakeClientset has a deadline, which each pod without a creation time would miss.
 func TestUpdateWithFakeClientset(t *testing.T) {
-	client := clientfake.NewClientset(plantest.DaemonSet("ops/agent"), plantest.Node("a"), plantest.Node("b"))
+	client := clientfake.NewClientset(plantest.DaemonSet("ops/agent", plantest.Image("agent:v1")), plantest.Node("a"), plantest.Node("b"))
 	options := daemonset.Options{Policy: policy.ForAll(policy.Canary(1), policy.MaxFailed(1, time.Hour, true))}
 	start(t, clientgo.Config{Client: client, Driver: clusterapi.Config{Options: options, Conditions: true}})
 	daemonSets, pods := client.AppsV1().DaemonSets("ops"), client.CoreV1().Pods("ops")
@@ -72,8 +73,7 @@ func TestUpdateWithFakeClientset(t *testing.T) {
 		_, err := daemonSets.Patch(t.Context(), "agent", types.JSONPatchType, patch, metav1.PatchOptions{})
 		require.NoError(t, err)
 		require.Eventually(t, func() bool {
-			list, err := pods.List(t.Context(), metav1.ListOptions{})
-			require.NoError(t, err)
+			list, _ := pods.List(t.Context(), metav1.ListOptions{}) // cannot fail without a reactor
 			updated := 0
 			for _, pod := range list.Items {
 				if len(pod.Status.Conditions) == 0 { // the pod can be deleted meanwhile
@@ -89,6 +89,17 @@ func TestUpdateWithFakeClientset(t *testing.T) {
 
 func readyPatch() []byte {
 	return fmt.Appendf(nil, `{"status":{"conditions":[{"type":%q,"status":"True"}]}}`, corev1.PodReady)
+}
+
+func TestFakeClientsetWithoutNamespace(t *testing.T) {
+	ds := plantest.DaemonSet("ops/agent")
+	ds.Namespace = ""
+	client := clientfake.NewClientset(ds, plantest.Node("a"))
+	start(t, clientgo.Config{Client: client})
+	require.Eventually(t, func() bool {
+		pods, err := client.CoreV1().Pods("").List(t.Context(), metav1.ListOptions{})
+		return err == nil && len(pods.Items) == 1
+	}, timeout, tick)
 }
 
 func TestIgnoredAPIIsLogged(t *testing.T) {

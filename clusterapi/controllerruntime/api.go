@@ -58,7 +58,7 @@ func (a *API) Observe(ctx context.Context, key types.NamespacedName) (daemonset.
 	}
 	ds := as[appsv1.DaemonSet](object)
 	if a.Owner != nil {
-		if err := a.checkOwner(ds); err != nil {
+		if err := a.identify(ds, key); err != nil {
 			return daemonset.Objects{}, err
 		}
 	}
@@ -98,6 +98,9 @@ func (a *API) GetDaemonSet(ctx context.Context, key types.NamespacedName) (*apps
 
 // GetRevision implements clusterapi.Reader.
 func (a *API) GetRevision(ctx context.Context, key types.NamespacedName) (*appsv1.ControllerRevision, error) {
+	if a.Live == nil {
+		return nil, errNoClient
+	}
 	return result(&appsv1.ControllerRevision{}, func(r *appsv1.ControllerRevision) error { return a.Live.Get(ctx, key, r) })
 }
 

@@ -1,7 +1,6 @@
 package controllerruntime_test
 
 import (
-	"context"
 	"log/slog"
 	"strings"
 	"testing"
@@ -20,7 +19,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	clientfake "sigs.k8s.io/controller-runtime/pkg/client/fake"
-	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/daemonplan/daemonplan/clusterapi/controllerruntime"
 )
@@ -115,14 +114,12 @@ func TestClusterScopedResource(t *testing.T) {
 	resource := newAgent("", "copied")
 	c := fakeClientWith(t, resource).WithRESTMapper(scopes).Build()
 	_, err := syncAgent(t, c, client.ObjectKeyFromObject(resource))
-	require.ErrorContains(t, err, "is cluster-scoped, so its method DaemonSet must set the namespace")
+	require.ErrorContains(t, err, "is cluster-scoped, and its method DaemonSet must set the namespace")
 
 	c = fakeClientWith(t, newAgent("", "other namespace")).WithRESTMapper(scopes).WithStatusSubresource(resource).Build()
-	c = interceptor.NewClient(c, interceptor.Funcs{ // unlike real clients, the fake one does not ignore the namespace
-		Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, object client.Object, options ...client.GetOption) error {
-			return c.Get(ctx, client.ObjectKey{Name: key.Name}, object, options...)
-		},
-	})
+	_, err = syncAgent(t, c, client.ObjectKeyFromObject(resource))
+	require.ErrorContains(t, err, `has the namespace "daemons", not ""; sync it with that namespace`)
+	require.ErrorIs(t, err, reconcile.TerminalError(nil), "a manager logs it once, and waits for a change")
 	result := must(syncAgent(t, c, client.ObjectKey{Namespace: "daemons", Name: "agent"}))
 	require.Equal(t, 1, result.Count(clusterapi.CreatePod, clusterapi.Done))
 	require.Equal(t, "daemons", result.Plan.DaemonSetRef.Namespace)
@@ -148,5 +145,14 @@ func TestDriverWithoutOwnerKind(t *testing.T) {
 	api := &controllerruntime.API{Client: c, Live: c, Owner: &agent{}}
 	driver := must(clusterapi.NewDriver(clusterapi.Config{API: api, Logger: slog.New(slog.NewTextHandler(&log, nil))}))
 	must(driver.Sync(t.Context(), client.ObjectKeyFromObject(resource)))
-	require.Contains(t, log.String(), "Options.Owner is empty")
+	require.Contains(t, log.String(), "Options.Owner is not the kind")
+}
+
+func TestAPIWithoutLive(t *testing.T) {
+	resource := newAgent("ops", "copied")
+	api := &controllerruntime.API{Client: fakeClientWith(t, resource).Build(), Owner: &agent{}}
+	_, err := must(clusterapi.NewDriver(clusterapi.Config{API: api})).Sync(t.Context(), client.ObjectKeyFromObject(resource))
+	require.ErrorContains(t, err, "needs both Client and Live")
+	_, err = api.GetRevision(t.Context(), client.ObjectKeyFromObject(resource))
+	require.ErrorContains(t, err, "needs both Client and Live")
 }

@@ -3,6 +3,7 @@ package controllerruntime
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/daemonplan/daemonplan/internal/kube"
@@ -15,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 )
 
 // Owner is a custom resource that runs a pod on every eligible node. The controller reconciles it like a DaemonSet. Its
@@ -30,9 +32,10 @@ type Owner interface {
 	// DaemonSet converts the resource. The result can share memory with the resource, and should have the last status that
 	// SetDaemonSetStatus received. The selector must never change, or the old pods lose their owner and keep running.
 	//
-	// The identity always comes from the resource, so the metadata can be empty or have another name. In that case, the labels and
-	// annotations are added to those of the resource. Otherwise they replace those, except for the annotations with which users
-	// pause, approve, abort and retry. For a cluster-scoped resource, set the namespace of the pods, and never change it.
+	// The name, namespace and UID always come from the resource. For a cluster-scoped resource, set the namespace of the pods, and
+	// never change it. If the result has a copy of the ObjectMeta, its labels and annotations stay as they are. With other metadata,
+	// they are added to those of the resource. In both cases, the annotations that pause, approve, abort and retry are passed on,
+	// unless the result has its own values.
 	//
 	// Nil means that the resource cannot be converted. Such a resource, or one with an invalid DaemonSet, keeps its pods
 	// and gets a Warning event with the reason InvalidSpec, at most every 30 minutes for each generation.
@@ -50,10 +53,15 @@ func (a *API) newObject() client.Object {
 	return a.Owner.DeepCopyObject().(client.Object)
 }
 
+var errNoClient = errors.New("controllerruntime: API needs both Client and Live; in a test, they can be the same client")
+
 // get reads a DaemonSet or custom resource.
 func (a *API) get(ctx context.Context, from client.Reader, key types.NamespacedName, options ...client.GetOption) (client.Object, error) {
+	if from == nil {
+		return nil, errNoClient
+	}
 	object := a.newObject()
-	if err := from.Get(ctx, key, object, options...); err != nil {
+	if err := from.Get(ctx, a.storedKey(key), object, options...); err != nil {
 		return nil, kube.OnlyObjectNotFound(err)
 	}
 	return object, nil
@@ -95,21 +103,43 @@ func sameVersion(a, b *metav1.ObjectMeta) bool {
 	return a.Namespace == b.Namespace && a.Name == b.Name && a.UID == b.UID && a.ResourceVersion == b.ResourceVersion && a.Generation == b.Generation
 }
 
-// checkOwner returns an error if the pods of a cluster-scoped resource would have no namespace. It also gives the result of convert
-// the kind of the resource, so that the Driver can compare it with Options.Owner.
-func (a *API) checkOwner(ds *appsv1.DaemonSet) error {
-	kind, err := a.Client.GroupVersionKindFor(a.Owner)
-	if err != nil {
-		return err
+// clusterScoped is false if the scope is unknown, as in a fake client without a RESTMapper.
+func (a *API) clusterScoped() bool {
+	if a.Owner == nil {
+		return false
 	}
+	namespaced, err := a.Client.IsObjectNamespaced(a.Owner)
+	return err == nil && !namespaced
+}
+
+// storedKey returns the key of the object that a DaemonSet stands for.
+func (a *API) storedKey(key types.NamespacedName) types.NamespacedName {
+	if a.clusterScoped() {
+		key.Namespace = ""
+	}
+	return key
+}
+
+// identify gives the DaemonSet of a custom resource its kind, which the Driver compares with Options.Owner. It returns an error if
+// the resource is cluster-scoped, and its pods do not belong in the namespace of the key. Only a change of the resource can end that.
+func (a *API) identify(ds *appsv1.DaemonSet, key types.NamespacedName) error {
+	kind, err := a.Client.GroupVersionKindFor(a.Owner)
 	ds.SetGroupVersionKind(kind)
-	if ds.Namespace != "" || ds.Spec.Selector == nil { // without a selector, the Driver reports a failed conversion
+	switch {
+	case err != nil:
+		return err
+	case ds.Spec.Selector == nil: // the Driver reports a failed conversion
+		ds.Namespace = key.Namespace
+		return nil
+	case ds.Namespace != key.Namespace:
+		err = fmt.Errorf("its DaemonSet has the namespace %q, not %q; sync it with that namespace, and delete any pods that it has left in the other one",
+			ds.Namespace, key.Namespace)
+	case ds.Namespace == "" && a.clusterScoped():
+		err = errors.New("its method DaemonSet must set the namespace of the pods")
+	default:
 		return nil
 	}
-	if namespaced, err := a.Client.IsObjectNamespaced(a.Owner); err == nil && !namespaced {
-		return fmt.Errorf("controllerruntime: %s is cluster-scoped, so its method DaemonSet must set the namespace of the pods", kind.Kind)
-	}
-	return nil
+	return reconcile.TerminalError(fmt.Errorf("controllerruntime: %s is cluster-scoped, and %w", kind.Kind, err))
 }
 
 // statusError explains a failed write of the status. Without a status subresource, the API server says that the resource is missing.

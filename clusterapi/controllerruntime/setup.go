@@ -54,7 +54,8 @@ type Options struct {
 // manager.
 //
 // The cache of the manager must contain all nodes, and all pods and ControllerRevisions in the namespaces of the DaemonSets. If a
-// selector hides a pod, the controller waits for it, and logs a warning. After a restart, it creates another one. Pull pods have none of the labels of the template.
+// selector hides a pod, the controller waits for it, and logs a warning. After a restart, it creates another one.
+// Pull pods have none of the labels of the template.
 //
 // The cache needs less memory if it transforms pods, nodes, DaemonSets and ControllerRevisions with package trim. All
 // controllers of the manager share this cache, so trim it only if the others need no more than it keeps. The same holds for

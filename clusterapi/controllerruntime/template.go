@@ -30,7 +30,7 @@ func (a *API) storedTemplate(ctx context.Context, ds *appsv1.DaemonSet) (json.Ra
 			return read, err
 		}
 		stored.SetGroupVersionKind(kind)
-		if err := a.Live.Get(ctx, client.ObjectKeyFromObject(ds), stored); err != nil {
+		if err := a.Live.Get(ctx, a.storedKey(client.ObjectKeyFromObject(ds)), stored); err != nil {
 			return read, kube.OnlyObjectNotFound(err)
 		}
 		for _, template := range templatesIn(reflect.TypeOf(a.newObject()), map[string]any{"spec": stored.Object["spec"]}) {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/daemonplan/daemonplan/rollout"
 	"github.com/daemonplan/daemonplan/rollout/policy"
@@ -36,7 +37,8 @@ func TestDecideWithIncompleteInput(t *testing.T) {
 		"InPlace":            {policy.InPlace(), always},
 		"Approval":           {policy.Approval("good"), ofUpdatedPods},
 		"Bake":               {policy.Bake(time.Minute), ofUpdatedPods},
-		"MaxFailed":          {policy.MaxFailed(1, time.Minute, false), ofUpdatedPods},
+		"MaxFailed":          {policy.MaxFailed(1, time.Minute, false), ""}, // it does not read an available pod
+		"CanaryPerLabel":     {policy.CanaryPerLabel("name", intstr.FromInt32(1)), always},
 		"CanaryNodes":        {policy.CanaryNodes(selector("name", "a")), ofNodes},
 		"Waves":              {policy.Waves(selector("name", "a")), ofNodes},
 		"PerGroup":           {policy.PerGroup("name", 1), ofNodes},
@@ -61,10 +63,30 @@ func TestDecideWithIncompleteInput(t *testing.T) {
 	}
 }
 
-func TestDecideWithAttemptButWithoutPodObject(t *testing.T) {
-	in := afterCanary(policy.Canary(1))
-	in.Attempt, in.Nodes[0].Pods[0].Object = &rollout.Attempt{Hashes: []string{"good"}, Rules: in.Policy.Rules}, nil
-	assert.Equal(t, []string{"wait b IncompleteInput"}, lines(rollout.Decide(in)))
+func TestDecideWithOtherGaps(t *testing.T) {
+	withAttempt := func(in *rollout.Input) {
+		in.Attempt = &rollout.Attempt{Hashes: []string{"good"}, Rules: in.Policy.Rules}
+		in.Nodes[0].Pods[0].Attempt, in.Nodes[1].Pods[0].Attempt = in.Attempt, in.Attempt
+	}
+	skip, analysis := policy.Skip(selector("name", "b")), rollout.All(policy.Canary(1), policy.Analysis())
+	for name, tt := range map[string]struct {
+		give   rollout.Policy
+		change func(*rollout.Input)
+	}{
+		"an Attempt sends no request to a gate": {policy.Gate("example.com/gate"), withAttempt},
+		"an Attempt without the rules":          {analysis, func(in *rollout.Input) { in.Attempt = &rollout.Attempt{} }},
+		"an Attempt without a pod":              {policy.Canary(1), func(in *rollout.Input) { withAttempt(in); in.Nodes[0].Pods[0].Object = nil }},
+		"an Attempt without a node":             {skip, func(in *rollout.Input) { withAttempt(in); in.Nodes[1].Object = nil }},
+		"Eligible is not set":                   {skip, func(in *rollout.Input) { in.Nodes[1].Eligible, in.Nodes[1].Object = false, nil }},
+		"no node is eligible":                   {policy.Canary(1), func(in *rollout.Input) { in.Nodes[0].Eligible, in.Nodes[1].Eligible = false, false }},
+		"an unready pod without its Object": {policy.MaxFailed(1, time.Minute, false), func(in *rollout.Input) {
+			in.Nodes[0].Pods[0].Health, in.Nodes[0].Pods[0].Object, in.Budget.MaxUnavailable = rollout.NotReady, nil, 2
+		}},
+	} {
+		in := afterCanary(tt.give)
+		tt.change(&in)
+		assert.Equal(t, []string{"wait b IncompleteInput"}, lines(rollout.Decide(in)), name)
+	}
 }
 
 func afterCanary(p rollout.Policy) rollout.Input {
