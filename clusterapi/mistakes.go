@@ -64,10 +64,11 @@ func (d *Driver) checkCacheLag(ctx context.Context, s *state, postponed error, n
 	}
 }
 
-// checkCreationTime warns if the deadlines of a rollout policy have nothing to count from.
+// checkCreationTime warns if the deadlines of a rollout policy would count from a missing time, or from that of another clock.
 func (a *applier) checkCreationTime(ctx context.Context, stored *corev1.Pod) {
-	if a.plan.Rollout != nil && stored.CreationTimestamp.IsZero() {
-		a.warnOnce(ctx, "a new pod has no creationTimestamp, so a rollout policy counts it as overdue at once", "pod", stored.Name)
+	if a.plan.Rollout != nil && a.cfg.Now().Sub(stored.CreationTimestamp.Time).Abs() > callTimeout {
+		a.warnOnce(ctx, "the creationTimestamp of a new pod is missing or far from Config.Now, so the deadlines of a rollout policy are wrong",
+			"pod", stored.Name, "creationTimestamp", stored.CreationTimestamp.Time)
 	}
 }
 

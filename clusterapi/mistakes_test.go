@@ -41,7 +41,11 @@ func TestMistakesAreLoggedOnce(t *testing.T) {
 		"no steering": {want: "set Steering", give: defectiveAPI{observe: func(o *daemonset.Objects) {
 			o.DaemonSet.Spec.UpdateStrategy.Type = appsv1.OnDeleteDaemonSetStrategyType
 		}}},
-		"no creation time": {want: "no creationTimestamp", give: defectiveAPI{create: func(pod *corev1.Pod) *corev1.Pod {
+		"another clock": {want: "far from Config.Now", give: defectiveAPI{create: func(pod *corev1.Pod) *corev1.Pod {
+			pod.CreationTimestamp.Time = pod.CreationTimestamp.Add(time.Hour)
+			return pod
+		}}},
+		"no creation time": {want: "creationTimestamp of a new pod is missing", give: defectiveAPI{create: func(pod *corev1.Pod) *corev1.Pod {
 			pod.CreationTimestamp = metav1.Time{}
 			return pod
 		}}},
