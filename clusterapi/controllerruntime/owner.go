@@ -105,7 +105,7 @@ func sameVersion(a, b *metav1.ObjectMeta) bool {
 
 // clusterScoped is false if the scope is unknown, as in a fake client without a RESTMapper.
 func (a *API) clusterScoped() bool {
-	if a.Owner == nil {
+	if a.Owner == nil || a.Client == nil {
 		return false
 	}
 	namespaced, err := a.Client.IsObjectNamespaced(a.Owner)
