@@ -11,7 +11,6 @@ type policyResult struct {
 	progress Progress // what the node adds to the Progress of the update
 	eligible bool     // or reached
 	reserved bool     // the node uses the budget only because of Terms.UsesBudget
-	unjudged bool     // see Input.lacksInput
 
 	// The other fields are zero without an Attempt.
 	hasAnswers bool
@@ -35,7 +34,7 @@ func (u *NodeUpdate) result() *policyResult {
 
 // applyPolicy changes what a node needs to what the policy allows there.
 func (in *Input) applyPolicy(n *Node, u *NodeUpdate) {
-	result := &policyResult{eligible: n.Eligible, unjudged: in.lacksInput(n)}
+	result := &policyResult{eligible: n.Eligible}
 	wait := in.judge(n, u, result)
 	terms := &result.terms
 	result.reserve(u)
@@ -56,11 +55,15 @@ func (in *Input) applyPolicy(n *Node, u *NodeUpdate) {
 // judge sets the terms and the progress of a node. It returns why Policy.Node lets the node wait. The rules can add another wait to
 // the terms, which does not stop a repair.
 func (in *Input) judge(n *Node, u *NodeUpdate, result *policyResult) Reason {
-	if in.Policy.Node != nil && n.Object != nil && !result.unjudged {
+	if in.lacksInput(n) {
+		result.terms.Wait = IncompleteInput
+		return IncompleteInput
+	}
+	if in.Policy.Node != nil && n.Object != nil {
 		result.terms = in.Policy.Node(n.Object, n.Pods, in.Now)
 	}
 	wait := result.terms.Wait
-	if in.Attempt != nil && !result.unjudged {
+	if in.Attempt != nil {
 		in.applyAttempt(n, u, result)
 	} else if n.Eligible {
 		result.progress = progressOf(n.Pods, &result.terms)

@@ -12,7 +12,7 @@ type policyTotals struct {
 	started     int            // nodes on which the update has started
 	unavailable int            // nodes that Pace.Budget limits
 	reserved    int            // those of them that count only because of Terms.UsesBudget
-	unjudged    int            // all nodes for which the input is incomplete, even ineligible ones
+	unjudged    int            // all nodes that wait with IncompleteInput, even ineligible ones; one of them stops the update
 	groupSizes  map[string]int // by Terms.Group; buckets forget complete nodes
 }
 
@@ -30,7 +30,7 @@ type policyBucket struct {
 func (t *Totals) countTerms(u *NodeUpdate, by int) {
 	p := u.policy
 	t.progress.add(&p.progress, by)
-	t.unjudged += by * toInt(p.unjudged)
+	t.unjudged += by * toInt(p.terms.Wait == IncompleteInput)
 	if p.hasAnswers {
 		t.countAnswers(p, by)
 	}
