@@ -23,7 +23,7 @@ const (
 // ErrAdapter means that a ClusterAPI broke its contract. In tests, the cause is often an object without a UID in a fake client.
 var ErrAdapter = errors.New("the adapter broke the contract of ClusterAPI")
 
-const missingUIDHint = "a fake client sets no UID, so set metadata.uid of each object"
+const missingUIDHint = "in a test, a fake client sets no UID, so set metadata.uid of each object"
 
 // call runs one call with its time limit. It does not start the call if ctx is done.
 func call(ctx context.Context, f func(context.Context) error) error {

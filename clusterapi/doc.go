@@ -38,7 +38,7 @@
 //   - If the API server requests a delay, the Driver waits for a minute at most. A change of the DaemonSet ends the
 //     delay.
 //   - After the context of a sync is done, a running call gets ten more seconds, because a canceled create can still take effect.
-//     With the leader election of our adapters, it ends with the lease. With your own, exit the process when the lease is lost.
+//     With the leader election of our adapters, it ends when the lease is lost. With your own election, exit the process then.
 //   - The Driver cuts the text of an error or an event to 1 KiB.
 //
 // The project named Cluster API is unrelated.

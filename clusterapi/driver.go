@@ -199,16 +199,20 @@ func (d *Driver) observe(ctx context.Context, key types.NamespacedName) (objects
 	return objects, err
 }
 
-// confirmNotFound changes the type of an error that is about another object that Observe reads.
+// confirmNotFound returns the error of Observe. If the DaemonSet exists, or that is unknown, the result no longer satisfies IsNotFound.
 func (d *Driver) confirmNotFound(ctx context.Context, key types.NamespacedName, notFound error) error {
 	if name := kube.NameIn(notFound); name == key.Name || name == key.String() {
 		return notFound
 	}
-	ds, err := d.cfg.API.GetDaemonSet(ctx, key)
-	if apierrors.IsNotFound(err) || err == nil && ds != nil && !d.cfg.Select(ds) {
+	switch ds, err := d.cfg.API.GetDaemonSet(ctx, key); {
+	case apierrors.IsNotFound(err):
+		return notFound
+	case err != nil:
+		return errors.Join(kube.NeverNotFound(notFound), err)
+	case ds != nil && !d.cfg.Select(ds): // a cache can leave it out
 		return notFound
 	}
-	return errors.Join(kube.NeverNotFound(notFound), err)
+	return kube.NeverNotFound(notFound)
 }
 
 // needed returns the objects without the pods of other owners, unless plans depend on them.

@@ -14,7 +14,7 @@ import (
 	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
-// This file reports mistakes of the caller that allow a sync. They are no errors, because a program can work in spite of them.
+// This file warns about mistakes of the caller. They do not fail the sync, because a program can work in spite of them.
 
 // usualCacheLag is how long a cache can lack a write until the Driver suspects that it never gets the object.
 const usualCacheLag = time.Minute
@@ -48,9 +48,12 @@ func (d *Driver) checkSteering(ctx context.Context, ds *appsv1.DaemonSet) {
 
 // checkOtherPods warns if the adapter seems to read only the namespace of the DaemonSet.
 func (d *Driver) checkOtherPods(ctx context.Context, o daemonset.Objects) {
+	if !d.cfg.readsOtherPods() || d.cfg.Options.Occupancy != nil {
+		return
+	}
 	elsewhere := func(pod *corev1.Pod) bool { return pod != nil && pod.Namespace != o.DaemonSet.Namespace }
-	if d.cfg.readsOtherPods() && d.cfg.Options.Occupancy == nil && o.OtherPods == nil && !slices.ContainsFunc(o.Pods, elsewhere) {
-		d.warnOnce(ctx, "Observe returned no OtherPods; without the pods of all namespaces, Options.Scheduling and Options.Surge take full nodes for empty")
+	if o.OtherPods == nil && !slices.ContainsFunc(o.Pods, elsewhere) {
+		d.warnOnce(ctx, "Observe returned no OtherPods; without the pods of all namespaces, Options.Scheduling and Options.Surge treat full nodes as empty")
 	}
 }
 

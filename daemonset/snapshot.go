@@ -44,7 +44,7 @@ type Objects struct {
 	// OtherPods are the pods of other owners in all namespaces. Only plans with Options.Scheduling or
 	// Options.Surge read them, and only if Options.Occupancy is nil. A plan cannot tell an empty node from
 	// missing pods: with Options.Scheduling, it then binds pods to full nodes.
-	// With Options.Scheduling, a Driver logs one warning if OtherPods is nil and Pods has no pod of another namespace.
+	// With either option, a Driver logs one warning if OtherPods is nil and Pods has no pod of another namespace.
 	OtherPods []*corev1.Pod `json:"others,omitempty"`
 	// Events are optional, and plans never read them. The packages status and explain find causes in them.
 	Events []*corev1.Event `json:"events,omitempty"`

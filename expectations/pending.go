@@ -8,9 +8,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// Pending contains the creations and deletions of pods that a snapshot may not show yet. [Expectations.Pending] returns it,
-// and callers can also count as Kubernetes does. The Driver of package clusterapi needs neither, because it waits
-// before it plans. The zero value means that the snapshot is complete.
+// Pending contains the creations and deletions of pods that a snapshot may not show yet. Get it from
+// [Expectations.Pending], or count the writes yourself, as Kubernetes does. The Driver of package clusterapi leaves it zero,
+// because it waits before it plans. The zero value means that the snapshot is complete.
 type Pending struct {
 	Creates  int         `json:"creates,omitempty"`
 	Deletes  []types.UID `json:"deletes,omitempty"` // sorted

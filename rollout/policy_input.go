@@ -13,8 +13,10 @@ func (in *Input) lacksInput(n *Node) bool {
 		return n.Eligible || in.Attempt == nil // an Attempt knows that the node was removed
 	case in.Attempt != nil:
 		return slices.ContainsFunc(n.Pods, func(p Pod) bool { return p.Object == nil })
+	case !n.Eligible: // its pods do not count for the progress
+		return false
 	}
-	return n.Eligible && slices.ContainsFunc(n.Pods, func(p Pod) bool { return rules.judges(&p) && (p.Object == nil || n.Object == nil) })
+	return slices.ContainsFunc(n.Pods, func(p Pod) bool { return rules.readsObjectOf(&p) && (p.Object == nil || n.Object == nil) })
 }
 
 // cannotDecide reports whether [Decide] would skip a safeguard, although no single node lacks input.
@@ -34,6 +36,7 @@ func (in *Input) dropsRule() bool {
 		applied = &in.Attempt.Rules
 	}
 	dropsStages := len(wanted.Stages) > len(applied.Stages)
+	dropsApproval, dropsLimit := wanted.Approval != nil && applied.Approval == nil, wanted.MaxFailed != nil && applied.MaxFailed == nil
 	switch {
 	case wanted.Analysis && !applied.Analysis, wanted.Method.and(applied.Method) != applied.Method:
 		return true
@@ -42,11 +45,11 @@ func (in *Input) dropsRule() bool {
 	case dropsStages && in.Policy.Update == nil:
 		return true
 	}
-	return in.Policy.Node == nil && applied.Approval == nil && applied.MaxFailed == nil && (wanted.Approval != nil || wanted.MaxFailed != nil)
+	return (dropsApproval || dropsLimit) && in.Policy.Node == nil
 }
 
-// judges reports whether the update depends on more than the health of the pod.
-func (r *Rules) judges(p *Pod) bool {
+// readsObjectOf reports whether a safeguard needs more than the health of the pod.
+func (r *Rules) readsObjectOf(p *Pod) bool {
 	switch {
 	case !p.Updated || p.Terminating:
 		return false
