@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"strconv"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -25,6 +26,8 @@ type requirement struct {
 
 	label   *labels.Requirement // nil for a match field
 	problem string              // why the requirement matches no node; empty if it can match
+
+	path, wanted string // what all findings about it have in common; set by Matcher.describe
 }
 
 // selectorRequirements returns one requirement for each label in spec.nodeSelector, sorted by key.
@@ -100,19 +103,40 @@ func (r *requirement) field() string {
 	return fmt.Sprintf("%s[%d].matchExpressions[%d]", termsField, r.term, r.index)
 }
 
+// describe prepares the findings. A plan can have one for each of thousands of nodes, and most matchers need none.
+func (m *Matcher) describe() {
+	for _, term := range append([][]requirement{m.selector}, m.affinity...) {
+		for i := range term {
+			r := &term[i]
+			r.path = r.field()
+			if r.code == NodeSelectorMismatch {
+				r.wanted = text.Limit(r.source.Key) + " must be " + strconv.Quote(text.Limit(r.source.Values[0]))
+			} else if r.problem == "" {
+				r.wanted = requirementText(r.source)
+			}
+		}
+	}
+}
+
 // detail compares the requirement with a node that does not match.
 func (r *requirement) detail(node *corev1.Node) string {
-	switch {
-	case r.problem != "":
+	if r.problem != "" {
 		return r.problem
-	case r.code == NodeSelectorMismatch:
-		key, value := text.Limit(r.source.Key), text.Limit(r.source.Values[0])
-		return key + " must be " + strconv.Quote(value) + ", the node has " + labelText(node, r.source.Key)
-	case r.isField:
-		return requirementText(r.source) + ", the node has " + strconv.Quote(text.Limit(node.Name))
 	}
-	return requirementText(r.source) + ", the node has " + labelText(node, r.source.Key)
+	value, found := node.Name, true
+	if !r.isField {
+		value, found = node.Labels[r.source.Key]
+	}
+	switch value = text.Limit(value); {
+	case !found:
+		return r.wanted + ", the node has no such label"
+	case strings.ContainsFunc(value, needsEscape):
+		return r.wanted + ", the node has " + strconv.Quote(value)
+	}
+	return r.wanted + `, the node has "` + value + `"` // the same text in half the time
 }
+
+func needsEscape(r rune) bool { return r < ' ' || r > '~' || r == '"' || r == '\\' }
 
 // requirementText returns a text such as: zone In ["a", "b"].
 func requirementText(source *corev1.NodeSelectorRequirement) string {
@@ -211,22 +235,15 @@ func (r *requirement) matches(node *corev1.Node) bool {
 
 // mismatches returns a finding for each requirement that node does not match. The field is the path of
 // all these requirements.
-func mismatches(field string, terms [][]requirement, node *corev1.Node) []Finding {
+func (m *Matcher) mismatches(field string, terms [][]requirement, node *corev1.Node) []Finding {
 	var list limitedFindings
 	for _, term := range terms {
 		for i := range term {
 			if r := &term[i]; !r.matches(node) {
-				list.add(func() Finding { return Finding{Code: r.code, Field: r.field(), Detail: r.detail(node)} })
+				m.described.Do(m.describe)
+				list.add(func() Finding { return Finding{Code: r.code, Field: r.path, Detail: r.detail(node)} })
 			}
 		}
 	}
 	return list.withNumber(field)
-}
-
-func labelText(node *corev1.Node, key string) string {
-	value, ok := node.Labels[key]
-	if !ok {
-		return "no such label"
-	}
-	return strconv.Quote(text.Limit(value))
 }

@@ -16,7 +16,9 @@
 package placement
 
 import (
+	"slices"
 	"strconv"
+	"sync"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -48,6 +50,7 @@ type Matcher struct {
 	affinity    [][]requirement // a node must match one of these lists; nil matches every node
 	tolerations []corev1.Toleration
 	options     Options
+	described   sync.Once // see describe
 }
 
 // NewMatcher returns a Matcher for pods with this spec and the tolerations that [Tolerations] adds.
@@ -102,21 +105,20 @@ func (m *Matcher) Decide(node *corev1.Node) Decision {
 // Evaluate returns whether a pod can run on node, and the findings that prevent it. It does not
 // modify node.
 func (m *Matcher) Evaluate(node *corev1.Node) Result {
-	result := Result{Decision: m.Decide(node)}
-	if result.Decision == Undecided || result.Decision == Run {
-		return result
+	if node == nil {
+		return Result{}
 	}
+	result := Result{Findings: m.mismatches("spec.nodeSelector", [][]requirement{m.selector}, node)}
 	if !m.matchesName(node) {
-		result.Findings = append(result.Findings, Finding{
+		result.Findings = slices.Insert(result.Findings, 0, Finding{
 			Code:  NodeNameMismatch,
 			Field: "spec.nodeName",
 			Detail: "the template requires node " + strconv.Quote(text.Limit(m.nodeName)) +
 				", this node is " + strconv.Quote(text.Limit(node.Name)),
 		})
 	}
-	result.Findings = append(result.Findings, mismatches("spec.nodeSelector", [][]requirement{m.selector}, node)...)
 	if !m.matchesAffinity(node) {
-		result.Findings = append(result.Findings, mismatches(termsField, m.affinity, node)...)
+		result.Findings = append(result.Findings, m.mismatches(termsField, m.affinity, node)...)
 	}
 	for i := range node.Spec.Taints {
 		taint := &node.Spec.Taints[i]
@@ -135,7 +137,20 @@ func (m *Matcher) Evaluate(node *corev1.Node) Result {
 			Detail: "the node's conditions " + string(shutdownInProgress) + " and " + string(drainInProgress) + " are True",
 		})
 	}
+	result.Decision = strictest(result.Findings)
 	return result
+}
+
+// strictest returns the decision that follows from findings.
+func strictest(findings []Finding) Decision {
+	for _, decision := range [...]Decision{Exclude, Keep, Suspend} {
+		for i := range findings {
+			if findings[i].Code.Decision() == decision {
+				return decision
+			}
+		}
+	}
+	return Run
 }
 
 func (m *Matcher) matchesName(node *corev1.Node) bool {

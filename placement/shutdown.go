@@ -1,8 +1,6 @@
 package placement
 
 import (
-	"slices"
-
 	corev1 "k8s.io/api/core/v1"
 )
 
@@ -22,9 +20,12 @@ const (
 // September 2026 also has a later phase for critical pods, which this function does not know.
 func IsShuttingDown(node *corev1.Node) bool {
 	isTrue := func(kind corev1.NodeConditionType) bool {
-		return slices.ContainsFunc(node.Status.Conditions, func(c corev1.NodeCondition) bool {
-			return c.Type == kind && c.Status == corev1.ConditionTrue
-		})
+		for i := range node.Status.Conditions {
+			if c := &node.Status.Conditions[i]; c.Type == kind && c.Status == corev1.ConditionTrue {
+				return true
+			}
+		}
+		return false
 	}
 	return node != nil && isTrue(shutdownInProgress) && isTrue(drainInProgress)
 }

@@ -94,8 +94,8 @@ func names(list corev1.ResourceList) []corev1.ResourceName { return slices.Sorte
 // add adds the quantities of list to total. Like the API server, it first rounds them up to
 // thousandths.
 func add(total, list corev1.ResourceList) {
-	for _, name := range names(list) {
-		sum, quantity := total[name].DeepCopy(), list[name]
+	for name, quantity := range list {
+		sum := total[name].DeepCopy()
 		quantity.RoundUp(resource.Milli)
 		sum.Add(quantity)
 		total[name] = sum
@@ -104,9 +104,9 @@ func add(total, list corev1.ResourceList) {
 
 // raise replaces the quantities in total that are lower than those in list.
 func raise(total, list corev1.ResourceList) {
-	for _, name := range names(list) {
+	for name, quantity := range list {
 		current, found := total[name]
-		quantity := list[name].DeepCopy()
+		quantity = quantity.DeepCopy()
 		quantity.RoundUp(resource.Milli)
 		if !found || current.Cmp(quantity) < 0 {
 			total[name] = quantity
