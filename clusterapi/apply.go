@@ -50,7 +50,7 @@ func (d *Driver) Apply(ctx context.Context, o *Observation, plan daemonset.Plan)
 	d.logApply(ctx, o.key, a.result, err)
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	a.result.requeueWithin(d.recordPlan(plan, a.now))
+	a.result.requeueWithin(d.recordPlan(o, plan))
 	a.requestFollowUp()
 	a.recordRetryAfter()
 	return a.result, err

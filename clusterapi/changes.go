@@ -66,13 +66,14 @@ func (d *Driver) podChanged(prev, cur *corev1.Pod) []types.NamespacedName {
 	if cur == nil && d.sharedPods != nil {
 		d.sharedPods.Deleted(pod, prev.UID)
 	}
-	wentBack, all, before, after := restored(prev, cur), d.cfg.readsOtherPods(), d.readersOf(prev), d.readersOf(cur)
+	d.otherPodChanged(prev, cur)
+	wentBack, before, after := restored(prev, cur), readersOf(prev), readersOf(cur)
 	change := func(s *state) { s.updatePod(prev, cur, after.include(s.uid)) }
 	for ds, s := range d.daemonSets {
 		if cur == nil {
 			s.pods.Deleted(pod, prev.UID)
 		}
-		if !all && ds.Namespace != key.Namespace {
+		if ds.Namespace != key.Namespace {
 			continue
 		}
 		if wentBack {
@@ -92,6 +93,9 @@ func (s *state) updatePod(prev, cur *corev1.Pod, needed bool) {
 	case !isNews(s, known, prev, cur):
 	case needed:
 		s.planner.PutPod(cur)
+		if s.absent.onPod(cur) {
+			s.absent = labelKeys{}
+		}
 	default:
 		s.planner.RemovePod(key)
 	}
@@ -132,9 +136,7 @@ func (d *Driver) nodeChanged(prev, cur *corev1.Node) []types.NamespacedName {
 	defer d.mu.Unlock()
 	suspended := d.suspensions.NodeChanged(prev, cur)
 	if restored(prev, cur) { // even if nothing else changed, or the following events would look old
-		for _, s := range d.daemonSets {
-			s.reload()
-		}
+		d.reloadAll()
 	}
 	name := keyOf(prev, cur).Name
 	change := func(s *state) {
@@ -142,6 +144,9 @@ func (d *Driver) nodeChanged(prev, cur *corev1.Node) []types.NamespacedName {
 		case !isNews(s, s.planner.Node(name), prev, cur):
 		case cur != nil:
 			s.planner.PutNode(cur)
+			if s.absent.onNode(cur) {
+				s.absent = labelKeys{}
+			}
 		default:
 			s.planner.RemoveNode(name)
 		}
@@ -158,13 +163,13 @@ type readers struct {
 	controller, pullsFor types.UID
 }
 
-// readersOf returns the DaemonSets that control the pod, could adopt it, pull with it, or count what it uses. The pod can be nil.
-func (d *Driver) readersOf(pod *corev1.Pod) readers {
+// readersOf returns the DaemonSets in the namespace of a pod that control it, could adopt it, or pull with it. The pod can be nil.
+func readersOf(pod *corev1.Pod) readers {
 	if pod == nil {
 		return readers{}
 	}
 	controller := metav1.GetControllerOfNoCopy(pod)
-	if controller == nil || d.cfg.readsOtherPods() {
+	if controller == nil {
 		return readers{all: true}
 	}
 	pullsFor, _ := daemonset.PullFor(pod)
@@ -174,6 +179,11 @@ func (d *Driver) readersOf(pod *corev1.Pod) readers {
 // include reports whether a DaemonSet can be among the readers. Its UID is empty until its first load has read it.
 func (r readers) include(ds types.UID) bool {
 	return r.all || ds == "" || ds == r.controller || ds == r.pullsFor
+}
+
+// reads reports whether the planner needs a pod, which can be nil.
+func (s *state) reads(pod *corev1.Pod) bool {
+	return pod != nil && pod.Namespace == s.namespace && readersOf(pod).include(s.uid)
 }
 
 // pointer is a pointer to a Kubernetes object of type T, which can be nil.

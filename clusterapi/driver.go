@@ -11,14 +11,14 @@ import (
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
-	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/events"
 	"github.com/daemonplan/daemonplan/expectations"
 	"github.com/daemonplan/daemonplan/internal/kube"
+	"github.com/daemonplan/daemonplan/internal/link"
+	"github.com/daemonplan/daemonplan/internal/podindex"
 )
 
 // Driver reconciles DaemonSets. [Driver.Sync] runs one sync in three steps, which callers can also run
@@ -31,6 +31,8 @@ type Driver struct {
 	cfg    Config
 	warned sync.Map    // the messages of warnOnce
 	mapped atomic.Bool // whether an EventMapper exists
+
+	allPods *podindex.Index // nil unless plans depend on the pods of other owners
 
 	// mu guards all fields below. Every event needs it, so loads, plans and all callbacks except Config.Now run without it.
 	mu          sync.Mutex
@@ -47,6 +49,9 @@ func NewDriver(cfg Config) (*Driver, error) {
 		return nil, err
 	}
 	d := &Driver{cfg: cfg, daemonSets: map[types.NamespacedName]*state{}}
+	if cfg.readsOtherPods() {
+		d.allPods = podindex.New()
+	}
 	if cfg.Options.Scheduling != nil {
 		d.sharedLock = &syncLock{}
 		if cfg.Options.Occupancy == nil {
@@ -99,7 +104,7 @@ func (d *Driver) observeAndApply(
 	if d.cfg.DryRun {
 		d.mu.Lock()
 		defer d.mu.Unlock()
-		return Result{Plan: plan, RequeueAfter: d.recordPlan(plan, observation.memory.Now)}, nil
+		return Result{Plan: plan, RequeueAfter: d.recordPlan(observation, plan)}, nil
 	}
 	return d.Apply(ctx, observation, plan)
 }
@@ -107,6 +112,8 @@ func (d *Driver) observeAndApply(
 // Observation refers to the objects that the Driver has loaded for a DaemonSet. With Config.Incremental, later events
 // update these objects until Plan or Snapshot is called. A new generation of the DaemonSet needs a new Observation.
 type Observation struct {
+	forSteering
+
 	driver    *Driver
 	key       types.NamespacedName
 	state     *state
@@ -114,6 +121,7 @@ type Observation struct {
 	plans     int               // number of plans that were applied before
 	memory    daemonset.ControllerState
 	doubted   map[daemonset.Ref]bool // pods with a patch that the cache may hide
+	watched   []string               // nodes on whose free resources the last plan depends
 }
 
 // Observe reads the cluster. If the DaemonSet does not exist or is not selected, the error wraps
@@ -141,87 +149,13 @@ func (d *Driver) Observe(ctx context.Context, key types.NamespacedName) (*Observ
 		d.forget(key)
 		return nil, fmt.Errorf("clusterapi: DaemonSet %s: %w", key, ErrNotFound)
 	}
-	return &Observation{driver: d, key: key, state: s, daemonSet: ds, plans: s.lock.applied, doubted: s.doubtedPods(now), memory: daemonset.ControllerState{
+	o := &Observation{driver: d, key: key, state: s, daemonSet: ds, plans: s.lock.applied, doubted: s.doubtedPods(now), memory: daemonset.ControllerState{
 		Backoff:   d.cfg.Backoff.View(ds.UID),
 		Suspended: d.suspensions.Get(key),
 		Now:       now,
-	}}, nil
-}
-
-// load reads everything that the plan of a DaemonSet depends on, unless events keep the planner up to date.
-func (d *Driver) load(ctx context.Context, key types.NamespacedName, s *state) error {
-	defer d.hold(s)()
-	d.suspensions.BeginSync(key)
-	if s.loaded {
-		return nil
-	}
-	s.lostEvents = false
-	var objects daemonset.Objects
-	var err error
-	d.unlocked(func() { objects, err = d.observe(ctx, key) })
-	switch {
-	case apierrors.IsNotFound(err):
-		d.forget(key)
-		return fmt.Errorf("clusterapi: DaemonSet %s: %w", key, ErrNotFound)
-	case err != nil:
-		return fmt.Errorf("clusterapi: observe %s: %w", key, err)
-	case s.uid != "" && s.uid != objects.DaemonSet.UID:
-		d.forget(key)
-		return &PostponedError{Reason: "the DaemonSet was recreated", After: time.Millisecond}
-	}
-	s.uid = objects.DaemonSet.UID
-	d.unlocked(func() {
-		d.checkKind(ctx, objects.DaemonSet)
-		d.checkSteering(ctx, objects.DaemonSet)
-		d.checkOtherPods(ctx, objects)
-		s.planner.Load(d.needed(objects))
-	})
-	s.loaded = d.cfg.Incremental && d.mapped.Load() // without events, each plan would be for these objects
-	return nil
-}
-
-// observe calls Observe of the adapter. The error is NotFound only if the DaemonSet is missing.
-func (d *Driver) observe(ctx context.Context, key types.NamespacedName) (objects daemonset.Objects, err error) {
-	err = call(ctx, func(ctx context.Context) (err error) {
-		objects, err = d.cfg.API.Observe(ctx, key)
-		if apierrors.IsNotFound(err) {
-			return d.confirmNotFound(ctx, key, err)
-		}
-		return err
-	})
-	switch ds := objects.DaemonSet; {
-	case err != nil:
-	case ds == nil || keyOf(nil, ds) != key:
-		err = fmt.Errorf("%w: Observe returned no DaemonSet with this name", ErrAdapter)
-	case ds.UID == "":
-		err = fmt.Errorf("%w: Observe returned no DaemonSet with a UID; %s", ErrAdapter, missingUIDHint)
-	}
-	return objects, err
-}
-
-// confirmNotFound returns the error of Observe. If the DaemonSet exists, or that is unknown, the result no longer satisfies IsNotFound.
-func (d *Driver) confirmNotFound(ctx context.Context, key types.NamespacedName, notFound error) error {
-	if name := kube.NameIn(notFound); name == key.Name || name == key.String() {
-		return notFound
-	}
-	switch ds, err := d.cfg.API.GetDaemonSet(ctx, key); {
-	case apierrors.IsNotFound(err):
-		return notFound
-	case err != nil:
-		return errors.Join(kube.NeverNotFound(notFound), err)
-	case ds != nil && !d.cfg.Select(ds): // a cache can leave it out
-		return notFound
-	}
-	return kube.NeverNotFound(notFound)
-}
-
-// needed returns the objects without the pods of other owners, unless plans depend on them.
-func (d *Driver) needed(o daemonset.Objects) daemonset.Objects {
-	if !d.cfg.readsOtherPods() {
-		o.OtherPods = nil
-		o.Pods = slices.DeleteFunc(slices.Clone(o.Pods), func(pod *corev1.Pod) bool { return pod != nil && !d.readersOf(pod).include(o.DaemonSet.UID) })
-	}
-	return o
+	}}
+	*link.Of(o) = o.snapshotWithLabels
+	return o, nil
 }
 
 // Snapshot returns the input of the plan. Callers can pass it to [daemonset.Compute], for example to get
@@ -229,9 +163,13 @@ func (d *Driver) needed(o daemonset.Objects) daemonset.Objects {
 // another owner controls are part of the input only with Options.Scheduling or Options.Surge.
 func (o *Observation) Snapshot() daemonset.Snapshot {
 	defer o.driver.hold(o.state)()
+	return o.heldSnapshot()
+}
+
+func (o *Observation) heldSnapshot() daemonset.Snapshot {
 	o.daemonSet = o.state.planner.DaemonSet()
 	snapshot := daemonset.Snapshot{Backoff: o.memory.Backoff, Suspended: o.memory.Suspended, Now: o.memory.Now}
-	o.driver.unlocked(func() { snapshot.Objects = o.state.planner.Snapshot().Objects })
+	o.driver.unlocked(func() { snapshot.Objects = o.state.snapshot() })
 	return snapshot
 }
 
@@ -279,20 +217,22 @@ func (d *Driver) planWith(o *Observation, options daemonset.Options) (plan daemo
 	o.daemonSet = s.planner.DaemonSet()
 	d.unlocked(func() {
 		if s.noRecord != options.NoRecord {
-			objects := s.planner.Snapshot().Objects
+			objects, view := s.planner.Snapshot().Objects, s.view()
 			s.planner, s.noRecord = daemonset.NewPlanner(options), options.NoRecord
+			*link.Of(s.planner) = view
 			s.planner.Load(objects)
 		}
 		plan, err = s.planner.Plan(o.memory)
 	})
-	s.loaded = loaded && err == nil
+	s.loaded, o.watched = loaded && err == nil, s.watchedNodes()
 	s.reportRefusal(&plan)
 	return plan, err
 }
 
-// recordPlan remembers the nodes on which no pod fits now. It returns the delay until the next sync if no event
+// recordPlan remembers the nodes on which the plan depends on other pods. It returns the delay until the next sync if no event
 // comes first. Zero means never.
-func (d *Driver) recordPlan(plan daemonset.Plan, now time.Time) time.Duration {
+func (d *Driver) recordPlan(o *Observation, plan daemonset.Plan) time.Duration {
+	plan.SurgeBlocked = slices.Concat(o.watched, plan.SurgeBlocked) // in this copy, only a list of nodes whose events need a sync
 	if d.suspensions.RecordPlan(plan) {
 		return time.Millisecond
 	}
@@ -303,7 +243,7 @@ func (d *Driver) recordPlan(plan daemonset.Plan, now time.Time) time.Duration {
 	if next.IsZero() {
 		return 0
 	}
-	return max(next.Sub(now), time.Millisecond)
+	return max(next.Sub(o.memory.Now), time.Millisecond)
 }
 
 // logApply logs the outcome of an applied plan.

@@ -47,7 +47,7 @@ func (a *applier) orderCreates(creates []daemonset.PodCreate) []daemonset.PodCre
 	defer a.hold(a.state)()
 	planner, names := a.state.planner, a.state.names
 	maps.DeleteFunc(names, func(node, pod string) bool {
-		return planner.Node(node) == nil || planner.Pod(types.NamespacedName{Namespace: a.key.Namespace, Name: pod}) != nil
+		return planner.Node(node) == nil || a.state.pod(types.NamespacedName{Namespace: a.key.Namespace, Name: pod}) != nil
 	})
 	var first, last []daemonset.PodCreate
 	for _, c := range creates {
@@ -102,7 +102,7 @@ func (a *applier) createPod(ctx context.Context, c daemonset.PodCreate) Write {
 // nameTaken reports whether the API server refused a create because a pod that does not belong to the DaemonSet has the
 // name. If the cache shows no such pod, an earlier create of the Driver took effect, and the cache will show its pod.
 func (a *applier) nameTaken(w Write) bool {
-	old := a.state.planner.Pod(types.NamespacedName{Namespace: w.Ref.Namespace, Name: w.Ref.Name})
+	old := a.state.pod(types.NamespacedName{Namespace: w.Ref.Namespace, Name: w.Ref.Name})
 	return w.Outcome == AlreadyDone && old != nil && !metav1.IsControlledBy(old, a.daemonSet)
 }
 

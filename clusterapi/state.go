@@ -11,6 +11,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/expectations"
+	"github.com/daemonplan/daemonplan/internal/podindex"
 )
 
 const (
@@ -23,7 +24,9 @@ const (
 type state struct {
 	lock *syncLock
 
-	uid types.UID // of the DaemonSet
+	namespace string          // of the DaemonSet
+	uid       types.UID       // of the DaemonSet; empty until its first load has read it
+	allPods   *podindex.Index // that of the Driver
 
 	holder     sync.Mutex     // locked by the step that holds the planner, before Driver.mu
 	held       bool           // whether a step holds the planner
@@ -32,8 +35,9 @@ type state struct {
 
 	// A step uses these fields only after Driver.hold, and can then unlock Driver.mu. Events use them only through update.
 	planner  *daemonset.Planner
-	loaded   bool // whether events keep the planner up to date
-	noRecord bool // Options.NoRecord of the planner
+	loaded   bool      // whether events keep the planner up to date
+	noRecord bool      // Options.NoRecord of the planner
+	absent   labelKeys // that no object of the planner has; see snapshotWithLabels
 
 	objects expectations.Expectations  // all writes except creations and deletions of pods
 	pods    *expectations.Expectations // creations and deletions of pods
@@ -79,12 +83,14 @@ func (d *Driver) begin(key types.NamespacedName) (*state, error) {
 	s := d.daemonSets[key]
 	if s == nil {
 		s = &state{
-			lock:     cmp.Or(d.sharedLock, &syncLock{}),
-			pods:     cmp.Or(d.sharedPods, &expectations.Expectations{}),
-			planner:  daemonset.NewPlanner(d.cfg.Options),
-			names:    map[string]string{},
-			setbacks: map[Write]setback{},
-			noRecord: d.cfg.Options.NoRecord,
+			lock:      cmp.Or(d.sharedLock, &syncLock{}),
+			pods:      cmp.Or(d.sharedPods, &expectations.Expectations{}),
+			namespace: key.Namespace,
+			allPods:   d.allPods,
+			planner:   daemonset.NewPlanner(d.cfg.Options),
+			names:     map[string]string{},
+			setbacks:  map[Write]setback{},
+			noRecord:  d.cfg.Options.NoRecord,
 		}
 		d.daemonSets[key] = s
 	}
@@ -189,7 +195,7 @@ func (d *Driver) reloadIfDifferent(observed *state, pod expectations.Object, see
 func (s *state) cached(o expectations.Object) *metav1.ObjectMeta {
 	switch daemonset.Kind(o.Kind) {
 	case daemonset.PodKind:
-		if pod := s.planner.Pod(o.NamespacedName); pod != nil {
+		if pod := s.pod(o.NamespacedName); pod != nil {
 			return &pod.ObjectMeta
 		}
 	case daemonset.RevisionKind:

@@ -33,10 +33,8 @@ func (c *cluster) load(o Objects, allNodes map[string]*corev1.Node) error {
 	c.template = c.ds.podTemplate(c.revision, c.options.Placement)
 	c.unknownFields = slices.Concat(c.history.unknownFields, plain.MarkedFields(c.template.Annotations))
 	c.readPolicy()
-	if allNodes != nil && !c.rollout.Policy.Rules.KeepStable { // otherwise the matcher does not decide alone
-		c.allNodes = allNodes
-		o.Nodes = slices.DeleteFunc(slices.Clone(o.Nodes), c.omits)
-	}
+	c.omitsExcluded = !c.rollout.Policy.Rules.KeepStable // with it, the matcher does not decide alone
+	c.allNodes, c.loadedNodes = allNodes, len(o.Nodes)
 	if err := c.loadNodes(o.Nodes); err != nil {
 		return err
 	}
@@ -47,37 +45,60 @@ func (c *cluster) load(o Objects, allNodes map[string]*corev1.Node) error {
 	return c.ds.checkUID(o)
 }
 
+// loadedNode is a node with the decision of the matcher.
+type loadedNode struct {
+	name     string // a copy, so that sorting need not read the objects
+	obj      *corev1.Node
+	decision placement.Decision
+}
+
+func compareLoaded(a, b loadedNode) int { return strings.Compare(a.name, b.name) }
+
 func (c *cluster) loadNodes(objects []*corev1.Node) error {
-	c.nodes = make([]*node, 0, len(objects))
-	c.changed = make([]*node, 0, len(objects))
-	c.index = make(map[string]*node, len(objects))
-	type namedNode struct {
-		name string // a copy, so that sorting need not read the objects
-		obj  *corev1.Node
+	loaded, err := c.sortNodes(objects)
+	if err != nil {
+		return err
 	}
-	named := make([]namedNode, len(objects))
+	isOmitted := func(n loadedNode) bool { return c.omitsExcluded && n.decision == placement.Exclude }
+	count := 0
+	for _, entry := range loaded {
+		count += toInt(!isOmitted(entry))
+	}
+	c.nodes, c.changed, c.index = make([]*node, 0, count), make([]*node, 0, count), make(map[string]*node, count)
+	nodes, pods := make([]node, count), make([]pod, count)
+	for _, entry := range loaded {
+		if i := len(c.nodes); !isOmitted(entry) {
+			n := &nodes[i]
+			n.name, n.pods = entry.name, pods[i:i:i+1] // most nodes have one pod
+			c.nodes, c.index[n.name] = append(c.nodes, n), n
+			c.setNode(n, entry.obj, entry.decision)
+		}
+	}
+	if c.allNodes == nil && count < len(loaded) {
+		c.excluded = slices.DeleteFunc(loaded, func(n loadedNode) bool { return !isOmitted(n) })
+	}
+	return nil
+}
+
+// sortNodes checks the nodes. Later steps visit them by name, which is faster if they are in that order in memory.
+func (c *cluster) sortNodes(objects []*corev1.Node) ([]loadedNode, error) {
+	loaded := make([]loadedNode, len(objects))
 	for i, obj := range objects {
 		switch {
 		case obj == nil:
-			return invalidEntry("nodes", i, errIsNil)
+			return nil, invalidEntry("nodes", i, errIsNil)
 		case obj.Name == "":
-			return invalidEntry("nodes", i, errHasNoName)
+			return nil, invalidEntry("nodes", i, errHasNoName)
 		}
-		named[i] = namedNode{obj.Name, obj}
+		loaded[i] = loadedNode{obj.Name, obj, c.matcher.Decide(obj)}
 	}
-	// Later steps visit the nodes by name, which is faster if they are in that order in memory.
-	slices.SortFunc(named, func(a, b namedNode) int { return strings.Compare(a.name, b.name) })
-	nodes, pods := make([]node, len(objects)), make([]pod, len(objects))
-	for i, entry := range named {
-		n := &nodes[i]
-		n.name, n.pods = entry.name, pods[i:i:i+1] // most nodes have one pod
-		c.nodes, c.index[n.name] = append(c.nodes, n), n
-		c.setNode(n, entry.obj)
+	slices.SortFunc(loaded, compareLoaded)
+	for i := 1; i < len(loaded); i++ {
+		if loaded[i-1].name == loaded[i].name {
+			return nil, duplicateName("nodes", objects, func(o *corev1.Node) string { return o.Name })
+		}
 	}
-	if len(c.index) < len(objects) {
-		return duplicateName("nodes", objects, func(o *corev1.Node) string { return o.Name })
-	}
-	return nil
+	return loaded, nil
 }
 
 func (c *cluster) loadPods(objects []*corev1.Pod) error {

@@ -45,7 +45,7 @@ func (a *attempt) promptController(plan *Plan, r *rollout.Record) {
 // promptController. Meanwhile no pod is replaced, because its node could stay without the daemon for hours.
 func (a *attempt) blockingCreates() (nodes []string) {
 	switch {
-	case !a.options.Steer, len(a.nodes) <= maxPromptedNodes:
+	case !a.options.Steer, a.size() <= maxPromptedNodes:
 		return nil
 	case !a.onTrial(): // the pods of a bad release must go
 		return nil

@@ -7,9 +7,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	resourcev1 "k8s.io/api/resource/v1"
-	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/daemonplan/daemonplan/internal/kube"
+	"github.com/daemonplan/daemonplan/internal/podindex"
 	"github.com/daemonplan/daemonplan/placement"
 	"github.com/daemonplan/daemonplan/placement/fit"
 	"github.com/daemonplan/daemonplan/rollout"
@@ -18,7 +17,8 @@ import (
 // scheduling evaluates nodes together with their other pods. It is used only if an option needs it.
 type scheduling struct {
 	fit     *fit.Matcher             // nil if the plan does not depend on other pods
-	others  map[string][]*corev1.Pod // pods of other owners by node; nil with Options.Occupancy
+	others  map[string][]*corev1.Pod // pods of other owners by node; nil with Options.Occupancy or shared
+	shared  *podindex.View           // all pods by node; nil unless a Driver owns the Planner
 	blocked map[*node]blockedNode
 	byName  []blockedNode // the values of blocked; nil until a plan lists one
 }
@@ -48,9 +48,27 @@ func (c *cluster) readOtherPods() {
 	}
 	for _, n := range c.changed {
 		if n.obj != nil {
-			c.setDecision(n, c.fitFor(n).Decide(n.obj, c.occupancy(n), n.podObjects()...))
+			c.setDecision(n, c.decide(n))
 		}
 	}
+}
+
+// decide returns whether a node can run a pod beside the other pods. Only a host port can take a node from a live pod, so
+// nothing else is counted there. The result can then be Run although a new pod would not fit.
+func (e *evaluator) decide(n *node) placement.Decision {
+	switch {
+	case e.needsRoom(n):
+		return e.fitFor(n).Decide(n.obj, e.occupancy(n), n.podObjects()...)
+	case e.matcher.Decide(n.obj) == placement.Exclude:
+		return placement.Exclude
+	}
+	return e.fitFor(n).Decide(n.obj, e.hostPorts(n), n.podObjects()...)
+}
+
+// needsRoom reports whether the plan must find room on an eligible node, because it has no live pod.
+func (e *evaluator) needsRoom(n *node) bool {
+	hasLivePod := slices.ContainsFunc(n.pods, func(p pod) bool { return p.state == Live })
+	return e.options.Scheduling != nil && !hasLivePod && e.matcher.Decide(n.obj).ShouldRun()
 }
 
 // fitFor returns the matcher for the new pod of a node.
@@ -72,72 +90,13 @@ func (ds *daemonSet) fitMatcher(o Options, template *corev1.PodTemplateSpec) *fi
 	return fit.NewMatcher(&template.Spec, options)
 }
 
-// loadOtherPods groups the other pods by node. If both lists contain a pod, the one in OtherPods counts.
-func (c *cluster) loadOtherPods(o Objects) {
-	if !c.readsOtherPods() || c.options.Occupancy != nil {
-		return
-	}
-	c.others = map[string][]*corev1.Pod{}
-	listed := make(map[types.NamespacedName]bool, len(o.OtherPods))
-	for _, pod := range o.OtherPods {
-		if pod != nil {
-			listed[kube.KeyOf(pod)] = true
-			c.replaceOtherPod(nil, pod)
-		}
-	}
-	for _, pod := range o.Pods {
-		if !listed[kube.KeyOf(pod)] {
-			c.replaceOtherPod(nil, pod)
-		}
-	}
-}
-
-// replaceOtherPod records the change of a pod. Either version can be nil.
-func (c *cluster) replaceOtherPod(old, pod *corev1.Pod) {
-	if name, ok := c.nodeOfOther(old); ok {
-		c.setOthers(name, slices.DeleteFunc(c.others[name], func(p *corev1.Pod) bool { return p == old }))
-	}
-	if name, ok := c.nodeOfOther(pod); ok {
-		c.setOthers(name, append(c.others[name], pod))
-	}
-}
-
-// nodeOfOther returns the node that a pod of another owner uses. A pinned pod counts too, because it will run there.
-func (c *cluster) nodeOfOther(pod *corev1.Pod) (string, bool) {
-	if pod == nil || c.others == nil {
-		return "", false
-	}
-	owner, controlled := c.options.OwnerOf(pod)
-	if owned, _ := c.ds.claim(&pod.ObjectMeta); owned || controlled && owner.UID == c.ds.ref.UID {
-		return "", false
-	}
-	return placement.TargetNode(pod)
-}
-
-func (c *cluster) setOthers(name string, pods []*corev1.Pod) {
-	c.others[name] = pods
-	if len(pods) == 0 {
-		delete(c.others, name)
-	}
-	c.markNamed(name)
-}
-
-// occupancy adds up what the other pods use on a node.
-func (e *evaluator) occupancy(n *node) *fit.Occupancy {
-	if e.options.Occupancy != nil {
-		return e.options.Occupancy(n.name)
-	}
-	used := &fit.Occupancy{}
-	for _, pod := range e.others[n.name] {
-		used.Add(pod)
-	}
-	return used
-}
-
-// trackBlocked records whether plans must list an evaluated node.
+// trackBlocked records whether plans must list an evaluated node, and whether the events of its other pods need a sync.
 func (c *cluster) trackBlocked(n *node) {
 	if c.fit == nil {
 		return
+	}
+	if c.shared != nil {
+		c.shared.Watch(n.name, n.outcome.readsRoom || c.needsRoom(n))
 	}
 	old, was := c.blocked[n]
 	codes := c.suspensionCodes(n)
@@ -173,10 +132,11 @@ func (c *cluster) blockedNodes() []blockedNode {
 
 // placementOf returns whether a node can run a pod, with all findings that prevent it.
 func (e *evaluator) placementOf(n *node) placement.Result {
-	if n.decision == placement.Run {
+	fits := e.fit != nil && e.options.Scheduling != nil
+	switch {
+	case n.decision == placement.Run && (!fits || e.needsRoom(n)): // otherwise decide has not counted all pods
 		return placement.Result{Decision: placement.Run}
-	}
-	if e.fit == nil || e.options.Scheduling == nil {
+	case !fits:
 		return e.matcher.Evaluate(n.obj)
 	}
 	return e.fitFor(n).Evaluate(n.obj, e.occupancy(n), n.podObjects()...)
@@ -222,10 +182,7 @@ type Suspension struct {
 
 // suspensionCodes returns why a node is suspended, or nil.
 func (e *evaluator) suspensionCodes(n *node) []placement.Code {
-	if e.options.Scheduling == nil || n.obj == nil || slices.ContainsFunc(n.pods, func(p pod) bool { return p.state == Live }) {
-		return nil
-	}
-	if e.matcher.Decide(n.obj) != placement.Run { // the deletion of other pods does not help
+	if !e.needsRoom(n) || n.shuttingDown { // the deletion of other pods does not end a shutdown
 		return nil
 	}
 	var codes []placement.Code

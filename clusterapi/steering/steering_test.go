@@ -45,6 +45,7 @@ type program struct {
 	*fake.Client
 	config  clusterapi.Config
 	options *steering.Options // nil for the DaemonSet controller
+	syncer  clusterapi.Syncer
 	work    func()
 }
 
@@ -100,7 +101,8 @@ func (w *world) start(p *program) {
 		wrap = must(steering.Configure(&cfg, p.Client, *p.options))
 	}
 	driver := must(clusterapi.NewDriver(cfg))
-	r, m := must(clusterapi.NewRunner(wrap(driver), clusterapi.RunnerOptions{Now: w.cluster.Now})), driver.NewEventMapper()
+	p.syncer = wrap(driver)
+	r, m := must(clusterapi.NewRunner(p.syncer, clusterapi.RunnerOptions{Now: w.cluster.Now})), driver.NewEventMapper()
 	handlers := fake.Handlers{
 		DaemonSet: func(prev, cur *appsv1.DaemonSet) { r.Add(m.DaemonSet(prev, cur)...) },
 		Pod:       func(prev, cur *corev1.Pod) { r.Add(m.Pod(prev, cur)...) },

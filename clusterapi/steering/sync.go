@@ -17,7 +17,9 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
 	"github.com/daemonplan/daemonplan/internal/kube"
+	"github.com/daemonplan/daemonplan/internal/link"
 	"github.com/daemonplan/daemonplan/internal/precondition"
+	"github.com/daemonplan/daemonplan/rollout"
 )
 
 // syncer implements clusterapi.Syncer.
@@ -95,8 +97,12 @@ func (s *syncer) decide(ctx context.Context, o *clusterapi.Observation) (decisio
 		plan.NextChange = kube.Earlier(plan.NextChange, o.Now().Add(reviewInterval)) // no event reports a new permission
 	}
 	next := decision{Decision: s.decideAsSuccessor(ds, &plan, o.Now(), options)}
-	if s.Gate != nil && next.Phase != steer.OtherProgram {
-		next.gate = s.gateNodes(o.Snapshot(), &next.Plan)
+	if s.Gate == nil || next.Phase == steer.OtherProgram {
+		return next, nil
+	}
+	snapshotWithLabels := *link.Of(o)
+	if snapshot, found := snapshotWithLabels(steer.GateLabel(ds), rollout.RequestLabel); found { // otherwise no node is held or requested
+		next.gate = s.gateNodes(snapshot, &next.Plan)
 	}
 	return next, nil
 }

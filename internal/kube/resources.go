@@ -49,6 +49,29 @@ func RunningContainers(spec *corev1.PodSpec) []corev1.Container {
 	return slices.Concat(spec.Containers, slices.DeleteFunc(slices.Clone(spec.InitContainers), func(c corev1.Container) bool { return !IsSidecar(&c) }))
 }
 
+// HasHostPort reports whether a container of any kind has a port on the node. With hostNetwork, every port is one.
+func HasHostPort(spec *corev1.PodSpec) bool {
+	onNode := func(p corev1.ContainerPort) bool { return p.HostPort > 0 || spec.HostNetwork }
+	for _, containers := range [][]corev1.Container{spec.Containers, spec.InitContainers} {
+		for i := range containers {
+			if slices.ContainsFunc(containers[i].Ports, onNode) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// WithHostPorts returns the pods for which [HasHostPort] is true.
+func WithHostPorts(pods []*corev1.Pod) (kept []*corev1.Pod) {
+	for _, pod := range pods {
+		if HasHostPort(&pod.Spec) {
+			kept = append(kept, pod)
+		}
+	}
+	return kept
+}
+
 // WithoutLocalVolumes returns the volumes that can decide where a pod fits. It leaves out the usual ones that need no disk.
 func WithoutLocalVolumes(volumes []corev1.Volume) (kept []corev1.Volume) {
 	for _, v := range volumes {

@@ -177,3 +177,23 @@ func TestSteeringStallsLargeClusterBesideFailingCreate(t *testing.T) {
 		require.Len(t, l.nodesWith(map[bool]string{false: "v2", true: "v1"}[bad]), 51)
 	}
 }
+
+// kube-controller-manager orders its creates by a map of all nodes, so a small pool of a large cluster has the same problem.
+func TestSteeringStallsSmallPoolOfLargeCluster(t *testing.T) {
+	ds := plantest.DaemonSet("demo/agent", plantest.Image("v1"), plantest.OnDelete(), plantest.Policy("{"+production+"}"), plantest.Select("pool", "small"))
+	l := install(t, ds, daemonset.Options{Steer: true}, numberedNodes(51))
+	for _, name := range numberedNodes(10) {
+		l.changeNode(name, func(node *corev1.Node) { node.Labels = map[string]string{"pool": "small"} })
+	}
+	l.runForADay()
+	l.refuseCreatesOn("n07")
+	l.release("v2")
+	l.run(70 * time.Second)
+	l.requirePhase(rollout.ProgressDeadlineExceeded, "while it fails for these nodes: n07.")
+	l.requireSamePlan()
+	require.Len(t, l.nodesWith("v1"), 9)
+
+	l.refuses = nil
+	l.run(time.Hour)
+	l.requirePhase(rollout.Complete)
+}
