@@ -12,6 +12,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/placement"
+	"github.com/daemonplan/daemonplan/placement/fit"
 )
 
 // DaemonSetIndex contains the DaemonSets of a cluster, and finds the ones that an event affects. It
@@ -36,6 +37,7 @@ type indexedDaemonSet struct {
 	labels       map[string]string // likewise
 	selector     labels.Selector   // of the orphans to adopt
 	matcher      *placement.Matcher
+	ports        *fit.Matcher // see portMatcher
 }
 
 // NewDaemonSetIndex returns an empty index for plans with these options.
@@ -71,6 +73,7 @@ func (x *DaemonSetIndex) Update(ds *appsv1.DaemonSet) {
 		labels:       maps.Clone(ds.Labels),
 		selector:     adoptionSelector(ds.Spec.Selector),
 		matcher:      placement.NewMatcher(&ds.Spec.Template.Spec, x.options.Placement),
+		ports:        x.portMatcher(&ds.Spec.Template.Spec),
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/placement"
 )
@@ -31,9 +32,16 @@ func AffectsPlacement(prev, cur *corev1.Node) bool {
 
 // AffectsNode reports whether a node event can affect a DaemonSet. This is the case if [AffectsPlacement] returns true. With
 // Options.Policy or Options.Steer, it is also the case if the deletion of the node begins or ends, if its annotations or its cordon
-// change, or if an outage begins, changes or ends.
+// change, or if an outage begins, changes or ends. With Options.Scheduling or Options.Surge, each deletion of a node counts.
 func (x *DaemonSetIndex) AffectsNode(prev, cur *corev1.Node) bool {
-	return AffectsPlacement(prev, cur) || (x.options.Policy != nil || x.options.Steer) && affectsRollouts(prev, cur)
+	return AffectsPlacement(prev, cur) || x.affectsFit(prev, cur) || (x.options.Policy != nil || x.options.Steer) && affectsRollouts(prev, cur)
+}
+
+// affectsFit reports whether plans count other pods, and a node is deleted or its placement can change. The rules of Kubernetes
+// are not enough then: an eligible node can stay without a pod for long, and package fit reads more labels than the template names.
+func (x *DaemonSetIndex) affectsFit(prev, cur *corev1.Node) bool {
+	readsOtherPods := x.options.Scheduling != nil || x.options.Surge != daemonset.SurgeAnyway
+	return readsOtherPods && prev != nil && (cur == nil || AffectsPlacement(prev, cur))
 }
 
 func affectsRollouts(prev, cur *corev1.Node) bool {
@@ -60,7 +68,8 @@ func affectsRollouts(prev, cur *corev1.Node) bool {
 //   - have a pod on a node that was added. The node may have existed before, and the status may not count it, or
 //   - have a pod on a node that was shutting down. The pod may be outdated.
 //
-// The last two rules are differences from Kubernetes v1.37.2.
+// The last two rules are differences from Kubernetes v1.37.2. With Options.Scheduling or Options.Surge, such a change or the deletion
+// of a node affects all DaemonSets that have a pod there, or should have one before or after the event.
 //
 // The caller passes all pods that are bound or pinned to the node, in any order. A [PodsByNode] or
 // an informer index with [placement.TargetNode] finds them.
@@ -69,14 +78,19 @@ func (x *DaemonSetIndex) NodeChanged(prev, cur *corev1.Node, pods []*corev1.Pod)
 		return nil
 	}
 	owners := x.ownersOf(pods)
-	affectsPlacement := AffectsPlacement(prev, cur)
+	affectsPlacement, affectsFit := AffectsPlacement(prev, cur), x.affectsFit(prev, cur)
 	var keys []types.NamespacedName
 	for _, ds := range x.daemonSets {
-		if ds.hasPolicy || affectsPlacement && ds.isAffected(prev, cur, owners) {
+		if ds.hasPolicy || affectsPlacement && ds.isAffected(prev, cur, owners) || affectsFit && ds.uses(prev, cur, owners) {
 			keys = append(keys, ds.key)
 		}
 	}
 	return keys
+}
+
+// uses reports whether the DaemonSet has a pod on a node, or should have one before or after an event.
+func (ds *indexedDaemonSet) uses(prev, cur *corev1.Node, owners []*indexedDaemonSet) bool {
+	return slices.Contains(owners, ds) || ds.matcher.Decide(prev).ShouldRun() || ds.matcher.Decide(cur).ShouldRun()
 }
 
 // isAffected applies the rules of NodeChanged for a DaemonSet without a rollout policy.

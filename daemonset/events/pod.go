@@ -14,7 +14,18 @@ import (
 // PodChanged returns the DaemonSets that a pod event affects: the one that controls the pod, and the one that
 // controlled it before. If an orphan is new, has new labels or was just released, the event also affects
 // all DaemonSets that would adopt it. A pull pod affects the DaemonSet for which it pulls. Periodic resyncs affect no DaemonSet.
+//
+// With Options.Scheduling, a pod that takes or frees a host port also affects the DaemonSets that need this port.
 func (x *DaemonSetIndex) PodChanged(prev, cur *corev1.Pod) []types.NamespacedName {
+	keys := x.claimants(prev, cur)
+	if rivals := x.rivals(prev, cur); len(rivals) > 0 {
+		return sorted(keys, rivals)
+	}
+	return keys
+}
+
+// claimants returns the DaemonSets that control or would adopt the pod of an event.
+func (x *DaemonSetIndex) claimants(prev, cur *corev1.Pod) []types.NamespacedName {
 	switch {
 	case prev == nil && cur == nil:
 		return nil
@@ -23,7 +34,7 @@ func (x *DaemonSetIndex) PodChanged(prev, cur *corev1.Pod) []types.NamespacedNam
 	case cur == nil:
 		return x.owners(prev)
 	case prev.UID != cur.UID:
-		return sorted(x.PodChanged(prev, nil), x.PodChanged(nil, cur))
+		return sorted(x.claimants(prev, nil), x.claimants(nil, cur))
 	case prev.ResourceVersion == cur.ResourceVersion && cur.ResourceVersion != "":
 		return nil
 	}

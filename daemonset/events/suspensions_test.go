@@ -35,6 +35,8 @@ func TestSuspensionsPodChanged(t *testing.T) {
 	running, finished, recreated := podOn("a", "p"), podOn("a", "p"), podOn("a", "p")
 	finished.Status.Phase = corev1.PodSucceeded
 	recreated.UID = "another"
+	large := podOn("a", "p")
+	large.Spec.Overhead = corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("1")}
 	tests := []struct {
 		name, why string
 		prev, cur *corev1.Pod
@@ -45,7 +47,10 @@ func TestSuspensionsPodChanged(t *testing.T) {
 		{"recreated", "the old pod was deleted", running, recreated, keys("x", "y")},
 		{"moved", "Kubernetes never moves a pod, but a simulation can", running, podOn("c", "p"), keys("x", "y")},
 		{"updated", "the pod is still there", running, podOn("a", "p"), nil},
-		{"added", "a new pod only uses more", nil, running, nil},
+		{"added", "a new pod can add a reason for the wait", nil, running, keys("x", "y")},
+		{"shrunk", "a waiting pod may fit now", large, running, keys("x", "y")},
+		{"grown", "it can add a reason for the wait", running, large, keys("x", "y")},
+		{"added on another node", "no DaemonSet waits there", nil, podOn("c", "p"), nil},
 		{"deleted after it finished", "it used no resources", finished, nil, nil},
 		{"deleted where a surge waits", "the new pod may fit now", podOn("b", "p"), nil, keys("x", "y")},
 		{"deleted on another node", "no DaemonSet waits there", podOn("c", "p"), nil, nil},
@@ -77,12 +82,15 @@ func TestSuspensionsNodeChanged(t *testing.T) {
 	assert.Equal(t, want, suspensions.NodeChanged(prev, node("1000m", corev1.ConditionFalse)))
 	assert.Equal(t, want, suspensions.NodeChanged(prev, node("2", corev1.ConditionTrue)))
 
-	for name, change := range map[string]func(*corev1.NodeStatus){
-		"features": func(s *corev1.NodeStatus) { s.DeclaredFeatures = []string{"VolumeBindMountOptions"} },
-		"system":   func(s *corev1.NodeStatus) { s.NodeInfo.OperatingSystem = "linux" },
+	for name, change := range map[string]func(*corev1.Node){
+		"features": func(n *corev1.Node) { n.Status.DeclaredFeatures = []string{"VolumeBindMountOptions"} },
+		"system":   func(n *corev1.Node) { n.Status.NodeInfo.OperatingSystem = "linux" },
+		"capacity": func(n *corev1.Node) { n.Status.Capacity = n.Status.Allocatable },
+		"label":    func(n *corev1.Node) { n.Labels = map[string]string{"pool": "gpu"} },
+		"taint":    func(n *corev1.Node) { n.Spec.Taints = []corev1.Taint{{Key: "gpu"}} },
 	} {
 		cur := prev.DeepCopy()
-		change(&cur.Status)
+		change(cur)
 		assert.Equal(t, want, suspensions.NodeChanged(prev, cur), name)
 	}
 
@@ -90,7 +98,7 @@ func TestSuspensionsNodeChanged(t *testing.T) {
 	heartbeat.Status.Conditions[0].LastHeartbeatTime = metav1.Now()
 	assert.Empty(t, suspensions.NodeChanged(prev, heartbeat), "the quantity is the same, and heartbeats do not count")
 	assert.Empty(t, suspensions.NodeChanged(nil, prev), "the DaemonSetIndex handles new nodes")
-	assert.Empty(t, suspensions.NodeChanged(prev, nil))
+	assert.Equal(t, want, suspensions.NodeChanged(prev, nil), "no pod of the DaemonSet is deleted with the node")
 }
 
 // TestSuspensionsDuringSync covers pods that leave a node after the sync read the cluster. Their
