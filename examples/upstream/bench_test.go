@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/plantest"
+	"github.com/daemonplan/daemonplan/internal/testing/growth"
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -34,10 +36,29 @@ func BenchmarkSideBySide(b *testing.B) {
 							shuffle(s.Objects.Nodes, 1)
 							shuffle(s.Objects.Pods, 2)
 						}
-						sideBySide(b, s)
+						sideBySide(b, s, daemonset.Options{})
 					})
 				}
 			}
+		}
+	}
+	otherShapes(b)
+}
+
+// otherShapes covers the DaemonSets that gain least: a long history of large templates, the same during an update with a
+// canary, and a DaemonSet on one of twenty pools.
+func otherShapes(b *testing.B) {
+	b.Helper()
+	large := []plantest.DaemonSetOption{growth.Large}
+	for _, set := range []growth.Set{
+		{Name: "history", Revisions: 10, Running: 10, Template: large},
+		{Name: "canary", Revisions: 10, Running: 9, Template: large, Options: growth.WithPolicy(b, growth.Canary)},
+		{Name: "pool", Revisions: 2, Running: 2, Template: []plantest.DaemonSetOption{plantest.Select("pool", "p1")}},
+	} {
+		for _, nodes := range []int{3, 50, 500, 5000} {
+			b.Run(fmt.Sprintf("shape=%s/nodes=%d", set.Name, nodes), func(b *testing.B) {
+				sideBySide(b, set.On(b, growth.Nodes(b, nodes)), set.Options)
+			})
 		}
 	}
 }
@@ -47,7 +68,7 @@ func shuffle[T any](objects []T, seed uint64) {
 	rand.New(rand.NewPCG(seed, 0)).Shuffle(len(objects), func(i, j int) { objects[i], objects[j] = objects[j], objects[i] })
 }
 
-func sideBySide(b *testing.B, s daemonset.Snapshot) {
+func sideBySide(b *testing.B, s daemonset.Snapshot, o daemonset.Options) {
 	b.Helper()
 	// After a sync with writes the controller waits for their events, so that the next sync needs a new controller.
 	newController := func() *upstream.Controller {
@@ -55,11 +76,17 @@ func sideBySide(b *testing.B, s daemonset.Snapshot) {
 		require.NoError(b, err)
 		return c
 	}
-	controllers := make([]*upstream.Controller, callsPerIteration)
+	status := s.Objects.DaemonSet.Status
+	hasWrites, calls := status.UpdatedNumberScheduled < status.DesiredNumberScheduled, callsPerIteration
+	if !hasWrites && len(s.Objects.Nodes) < 100 { // otherwise the cold caches of the first call would dominate
+		calls *= 5
+	}
+	controllers := make([]*upstream.Controller, calls)
 	stock := side{call: func(i int) error { return controllers[i].Sync(b.Context()) }}
-	plan := side{call: func(int) error { _, err := daemonset.Compute(s, daemonset.Options{}); return err }}
-	bare := side{call: func(int) error { _, err := daemonset.Compute(s, daemonset.Options{NoNodeReports: true}); return err }}
-	hasWrites := len(s.Objects.Revisions) > 1
+	plan := side{call: func(int) error { _, err := daemonset.Compute(s, o); return err }}
+	withoutReports := o
+	withoutReports.NoNodeReports = true
+	bare := side{call: func(int) error { _, err := daemonset.Compute(s, withoutReports); return err }}
 	c := newController()
 	for b.Loop() {
 		b.StopTimer()
@@ -69,16 +96,16 @@ func sideBySide(b *testing.B, s daemonset.Snapshot) {
 			}
 		}
 		b.StartTimer()
-		stock.measure(b)
-		plan.measure(b)
-		bare.measure(b)
+		stock.measure(b, calls)
+		plan.measure(b, calls)
+		bare.measure(b, calls)
 	}
 	b.ReportMetric(stock.least.time.Seconds()/plan.least.time.Seconds(), "times-faster")
 	b.ReportMetric(stock.least.time.Seconds()/bare.least.time.Seconds(), "times-faster-without-reports")
 	b.ReportMetric(float64(stock.least.bytes)/float64(plan.least.bytes), "times-fewer-bytes")
 	b.ReportMetric(float64(stock.least.allocs)/float64(plan.least.allocs), "times-fewer-allocs")
-	b.ReportMetric(stock.least.time.Seconds()*1e6/callsPerIteration, "stock-µs")
-	b.ReportMetric(plan.least.time.Seconds()*1e6/callsPerIteration, "plan-µs")
+	b.ReportMetric(stock.least.time.Seconds()*1e6/float64(calls), "stock-µs")
+	b.ReportMetric(plan.least.time.Seconds()*1e6/float64(calls), "plan-µs")
 }
 
 const callsPerIteration = 5
@@ -94,11 +121,11 @@ type cost struct {
 	bytes, allocs uint64
 }
 
-func (s *side) measure(b *testing.B) {
+func (s *side) measure(b *testing.B, calls int) {
 	b.Helper()
 	runtime.GC()
 	before := totalCost(b)
-	for i := range callsPerIteration {
+	for i := range calls {
 		require.NoError(b, s.call(i))
 	}
 	after := totalCost(b)

@@ -119,7 +119,7 @@ func decideSideBySide(b *testing.B, ds *appsv1.DaemonSet, nodes []*corev1.Node) 
 	for b.Loop() {
 		for i, s := range []*side{&stock, &oneMatcher, &prepared, &newMatcher} {
 			clear(got)
-			s.measure(b)
+			s.measure(b, callsPerIteration)
 			require.True(b, slices.Equal(want, got), "side %d gives other answers than NodeShouldRunDaemonPod", i)
 		}
 	}
