@@ -154,7 +154,7 @@ func (d *Driver) Observe(ctx context.Context, key types.NamespacedName) (*Observ
 		Suspended: d.suspensions.Get(key),
 		Now:       now,
 	}}
-	*link.Of(o) = o.snapshotWithLabels
+	*link.Of(&o.forSteering) = o.snapshotWithLabels
 	return o, nil
 }
 

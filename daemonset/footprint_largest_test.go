@@ -5,6 +5,7 @@ import (
 	"maps"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -192,15 +193,12 @@ func TestLargestEqualsAllCombinations(t *testing.T) {
 	require.Empty(t, gen.Missing(seen, "pods that never run together", "several pods of a DaemonSet", "absent"), "never seen")
 }
 
-// nodePool returns 20 daemons, 600 instance types, and 18 combinations of open labels. Half of the daemons select an open label.
-func nodePool() (sets []*appsv1.DaemonSet, nodes []*corev1.Node, possible map[string][]string) {
-	possible = map[string][]string{"zone": {"a", "b", "c"}, "capacity": {"spot", "on-demand", "reserved"}, "disk": {"local", daemonset.NoLabel}}
-	selectors := [][2]string{
-		{"zone", "a"}, {"zone", "b"}, {"zone", "c"}, {"capacity", "spot"}, {"disk", "local"},
-		{"arch", "1"}, {"family", "3"}, {corev1.LabelOSStable, "linux"}, {corev1.LabelOSStable, "linux"}, {corev1.LabelOSStable, "linux"},
-	}
-	for i, s := range slices.Concat(selectors, selectors) {
-		sets = append(sets, plantest.DaemonSet(fmt.Sprint("ops/daemon-", i), plantest.Request("cpu", "100m"), plantest.Request("memory", "128Mi"), plantest.Select(s[0], s[1])))
+// nodePool returns 20 daemons and 600 instance types. Half of the daemons select a label that the nodes lack.
+func nodePool() (sets []*appsv1.DaemonSet, nodes []*corev1.Node) {
+	selectors := strings.Fields("zone=a zone=b zone=c capacity=spot disk=local arch=1 family=3" + strings.Repeat(" kubernetes.io/os=linux", 3))
+	for i, selector := range slices.Concat(selectors, selectors) {
+		key, value, _ := strings.Cut(selector, "=")
+		sets = append(sets, plantest.DaemonSet(fmt.Sprint("ops/daemon-", i), plantest.Request("cpu", "100m"), plantest.Request("memory", "128Mi"), plantest.Select(key, value)))
 	}
 	for i := range 600 {
 		node := plantest.Node(fmt.Sprint("type-", i), plantest.Label("arch", fmt.Sprint(i%2)), plantest.Label("family", fmt.Sprint(i%10)))
@@ -209,12 +207,13 @@ func nodePool() (sets []*appsv1.DaemonSet, nodes []*corev1.Node, possible map[st
 		}
 		nodes = append(nodes, node)
 	}
-	return sets, nodes, possible
+	return sets, nodes
 }
 
 // BenchmarkLargest alternates between Largest and a call of OnNode for each combination.
 func BenchmarkLargest(b *testing.B) {
-	sets, nodes, possible := nodePool()
+	sets, nodes := nodePool()
+	possible := map[string][]string{"zone": {"a", "b", "c"}, "capacity": {"spot", "on-demand", "reserved"}, "disk": {"local", daemonset.NoLabel}}
 	footprints := daemonset.NewFootprints(sets, daemonset.Options{})
 	var method, loop time.Duration
 	for b.Loop() {

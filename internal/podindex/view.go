@@ -36,7 +36,7 @@ func (v *View) Refresh(changes Changes) {
 func (v *View) Follow(changed func(node string)) { v.changed, v.watched = changed, nil }
 
 // Watch records whether the plan depends on the free resources of a node.
-func (v *View) Watch(node string, depends bool) { //nolint:revive // the parameter is a value, not a control flag
+func (v *View) Watch(node string, depends bool) {
 	switch at, found := slices.BinarySearch(v.watched, node); {
 	case depends && !found:
 		v.watched = slices.Insert(v.watched, at, node)

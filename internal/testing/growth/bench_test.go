@@ -71,8 +71,11 @@ func BenchmarkScheduling(b *testing.B) {
 		name, base string
 		limit      float64
 	}{
-		{"scheduling-start", "count", 3}, {"scheduling-join", "count", 0.5},
-		{"scheduling-memory", "plain-memory", 3}, {"occupancy-memory", "plain-memory", 3}, {"surge-memory", "plain-memory", 3},
+		{"scheduling-start", "count", 3},
+		{"scheduling-join", "count", 0.5},
+		{"scheduling-memory", "plain-memory", 3},
+		{"occupancy-memory", "plain-memory", 3},
+		{"surge-memory", "plain-memory", 3},
 	} {
 		ratio := costs[r.name] / costs[r.base]
 		b.ReportMetric(ratio, r.name)
