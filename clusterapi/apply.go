@@ -50,6 +50,9 @@ func (d *Driver) Apply(ctx context.Context, o *Observation, plan daemonset.Plan)
 	d.logApply(ctx, o.key, a.result, err)
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	if err != nil {
+		o.watched = nil // the caller retries after a delay, which the events of other pods must not shorten
+	}
 	a.result.requeueWithin(d.recordPlan(o, plan))
 	a.requestFollowUp()
 	a.recordRetryAfter()

@@ -66,7 +66,6 @@ func (d *Driver) podChanged(prev, cur *corev1.Pod) []types.NamespacedName {
 	if cur == nil && d.sharedPods != nil {
 		d.sharedPods.Deleted(pod, prev.UID)
 	}
-	d.otherPodChanged(prev, cur)
 	wentBack, before, after := restored(prev, cur), readersOf(prev), readersOf(cur)
 	change := func(s *state) { s.updatePod(prev, cur, after.include(s.uid)) }
 	for ds, s := range d.daemonSets {
@@ -83,7 +82,7 @@ func (d *Driver) podChanged(prev, cur *corev1.Pod) []types.NamespacedName {
 			s.update(change)
 		}
 	}
-	return d.suspensions.PodChanged(prev, cur)
+	return d.otherPodChanged(prev, cur)
 }
 
 func (s *state) updatePod(prev, cur *corev1.Pod, needed bool) {
@@ -93,8 +92,8 @@ func (s *state) updatePod(prev, cur *corev1.Pod, needed bool) {
 	case !isNews(s, known, prev, cur):
 	case needed:
 		s.planner.PutPod(cur)
-		if s.absent.onPod(cur) {
-			s.absent = labelKeys{}
+		if s.absentLabels.onPod(cur) {
+			s.absentLabels = labelKeys{}
 		}
 	default:
 		s.planner.RemovePod(key)
@@ -136,7 +135,9 @@ func (d *Driver) nodeChanged(prev, cur *corev1.Node) []types.NamespacedName {
 	defer d.mu.Unlock()
 	suspended := d.suspensions.NodeChanged(prev, cur)
 	if restored(prev, cur) { // even if nothing else changed, or the following events would look old
-		d.reloadAll()
+		for _, s := range d.daemonSets {
+			s.reload()
+		}
 	}
 	name := keyOf(prev, cur).Name
 	change := func(s *state) {
@@ -144,8 +145,8 @@ func (d *Driver) nodeChanged(prev, cur *corev1.Node) []types.NamespacedName {
 		case !isNews(s, s.planner.Node(name), prev, cur):
 		case cur != nil:
 			s.planner.PutNode(cur)
-			if s.absent.onNode(cur) {
-				s.absent = labelKeys{}
+			if s.absentLabels.onNode(cur) {
+				s.absentLabels = labelKeys{}
 			}
 		default:
 			s.planner.RemoveNode(name)

@@ -109,6 +109,10 @@ func TestCrowdPlansEqualCompute(t *testing.T) {
 					r.mapper.DaemonSet(ds, ds) // a resync
 					r.sync(keyOf(ds))
 					seen["a load is ahead of the events"] += min(len(r.events), 1)
+					got, snapshot := r.sync(oneOf(r.crowd, r.keys()...))
+					want, err := daemonset.Compute(snapshot, r.options)
+					require.NoError(t, err)
+					require.Equal(t, want, got, "seed %d, step %d: the snapshot is not the input of the plan", seed, step)
 				}
 			}
 			for _, key := range r.keys() {

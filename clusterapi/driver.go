@@ -219,7 +219,7 @@ func (d *Driver) planWith(o *Observation, options daemonset.Options) (plan daemo
 		if s.noRecord != options.NoRecord {
 			objects, view := s.planner.Snapshot().Objects, s.view()
 			s.planner, s.noRecord = daemonset.NewPlanner(options), options.NoRecord
-			*link.Of(s.planner) = view
+			s.setView(view)
 			s.planner.Load(objects)
 		}
 		plan, err = s.planner.Plan(o.memory)
@@ -232,7 +232,8 @@ func (d *Driver) planWith(o *Observation, options daemonset.Options) (plan daemo
 // recordPlan remembers the nodes on which the plan depends on other pods. It returns the delay until the next sync if no event
 // comes first. Zero means never.
 func (d *Driver) recordPlan(o *Observation, plan daemonset.Plan) time.Duration {
-	plan.SurgeBlocked = slices.Concat(o.watched, plan.SurgeBlocked) // in this copy, only a list of nodes whose events need a sync
+	// Suspensions only wakes a DaemonSet for the nodes in SurgeBlocked, and reports nothing about them. The caller's plan stays as it is.
+	plan.SurgeBlocked = slices.Concat(o.watched, plan.SurgeBlocked)
 	if d.suspensions.RecordPlan(plan) {
 		return time.Millisecond
 	}

@@ -19,10 +19,10 @@ import (
 func (d *Driver) load(ctx context.Context, key types.NamespacedName, s *state) error {
 	defer d.hold(s)()
 	d.suspensions.BeginSync(key)
-	if s.loaded {
+	if s.loaded && (d.allPods == nil || !d.allPods.NeedsLoad()) { // the load of one DaemonSet repairs the index for all
 		return nil
 	}
-	s.lostEvents, s.absent = false, labelKeys{}
+	s.loaded, s.lostEvents, s.absentLabels = false, false, labelKeys{}
 	getsEvents := d.cfg.Incremental && d.mapped.Load() // otherwise each plan would be for these objects
 	var load *podindex.Load
 	if getsEvents && d.allPods != nil {

@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/daemonplan/daemonplan/daemonset"
@@ -18,29 +20,32 @@ import (
 // view returns nil unless plans depend on other pods.
 func (s *state) view() *podindex.View { return *link.Of(s.planner) }
 
+// setView must be followed by a load of the planner.
+func (s *state) setView(view *podindex.View) { *link.Of(s.planner) = view }
+
 // loadOtherPods updates the index, and gives the planner a new view of it. It returns what has changed for the other planners.
 func (s *state) loadOtherPods(load *podindex.Load, o daemonset.Objects) (changes podindex.Changes) {
 	switch {
 	case s.allPods == nil:
 	case load == nil:
-		*link.Of(s.planner) = s.allPods.Replace(o.Pods, o.OtherPods)
+		s.setView(s.allPods.Replace(o.Pods, o.OtherPods))
 	default:
 		changes = load.Merge(o.Pods, o.OtherPods)
-		*link.Of(s.planner) = s.allPods.View()
+		s.setView(s.allPods.View())
 	}
 	return changes
 }
 
-// otherPodChanged passes an event to the index and its views.
-func (d *Driver) otherPodChanged(prev, cur *corev1.Pod) {
-	if d.allPods == nil || !d.cfg.Incremental {
-		return
+// otherPodChanged passes an event to the index and its views. It returns the DaemonSets whose plans depend on the room of this node.
+func (d *Driver) otherPodChanged(prev, cur *corev1.Pod) []types.NamespacedName {
+	staysOnNode := prev != nil && cur != nil && prev.UID == cur.UID && !kube.Finished(cur)
+	switch {
+	case d.allPods == nil && staysOnNode: // comparing what the pod uses would slow down most events
+		return nil
+	case d.allPods != nil && d.cfg.Incremental:
+		d.refreshViews(d.allPods.Update(prev, cur))
 	}
-	changes, ok := d.allPods.Update(prev, cur)
-	if !ok || restored(prev, cur) {
-		d.reloadAll()
-	}
-	d.refreshViews(changes)
+	return d.suspensions.PodChanged(prev, cur)
 }
 
 func (d *Driver) refreshViews(changes podindex.Changes) {
@@ -53,26 +58,32 @@ func (d *Driver) refreshViews(changes podindex.Changes) {
 	}
 }
 
-// pod returns a pod that the DaemonSet can see; nil if there is none. For a pod that it reads, only its planner counts,
-// because the index can be ahead.
+// pod returns a pod that the next plan sees; nil if there is none. For a pod that the DaemonSet reads, only its planner counts,
+// because the view can be ahead.
 func (s *state) pod(key types.NamespacedName) *corev1.Pod {
-	if pod := s.planner.Pod(key); pod != nil || s.allPods == nil {
+	if pod := s.planner.Pod(key); pod != nil || s.view() == nil {
 		return pod
 	}
-	if pod := s.allPods.Pod(key); !s.reads(pod) {
+	if pod := s.view().Pod(key); !s.reads(pod) {
 		return pod
 	}
 	return nil
 }
 
 // snapshot returns the input of the planner. With other pods, it has all pods in both lists, by name.
+// As in a plan, the pods of the DaemonSet come from the planner, and all others from the view.
 func (s *state) snapshot() daemonset.Objects {
 	o := s.planner.Snapshot().Objects
 	if s.view() == nil {
 		return o
 	}
-	isKnown := func(pod *corev1.Pod) bool { return s.reads(pod) || s.planner.Pod(kube.KeyOf(pod)) != nil }
-	o.Pods = append(o.Pods, slices.DeleteFunc(s.view().Pods(), isKnown)...)
+	selector, err := metav1.LabelSelectorAsSelector(o.DaemonSet.Spec.Selector)
+	isOwn := func(pod *corev1.Pod) bool {
+		return s.reads(pod) && (metav1.GetControllerOfNoCopy(pod) != nil || err == nil && selector.Matches(labels.Set(pod.Labels)))
+	}
+	own := slices.DeleteFunc(o.Pods, func(pod *corev1.Pod) bool { return !isOwn(pod) })
+	others := slices.DeleteFunc(s.view().Pods(), func(pod *corev1.Pod) bool { return isOwn(pod) || isOwn(s.planner.Pod(kube.KeyOf(pod))) })
+	o.Pods = slices.Concat(own, others)
 	slices.SortFunc(o.Pods, func(a, b *corev1.Pod) int { return kube.CompareKeys(kube.KeyOf(a), kube.KeyOf(b)) })
 	o.OtherPods = o.Pods
 	return o

@@ -229,3 +229,36 @@ func benchmarkSync(b *testing.B, s daemonset.Snapshot, o daemonset.Options) {
 	b.ReportMetric(float64(own)/float64(b.N)/float64(compute), "own/compute")
 	b.ReportMetric(float64(other)/float64(b.N)/float64(compute), "other/compute")
 }
+
+// TestOtherPodsDoNotRepeatFailedCreates covers a DaemonSet over its quota on a busy node. Only the delay of the retry may decide.
+func TestOtherPodsDoNotRepeatFailedCreates(t *testing.T) {
+	w := newSchedulingCluster(t, 1, allPodEvents)
+	w.setSlots("9")
+	w.client.Inject(fake.Fault{Call: fake.CreatePod, Times: -1, Err: denied()})
+	_, err := w.sync()
+	require.Error(t, err)
+	require.Empty(t, w.driver.NewEventMapper().Pod(nil, otherPod("a", 0)))
+}
+
+// TestOtherPodsBehindALoadCostOneLoad delivers the last update of a pod after a load has shown that the pod is deleted.
+func TestOtherPodsBehindALoadCostOneLoad(t *testing.T) {
+	api := &deletingAPI{}
+	w := newSchedulingCluster(t, 1, allPodEvents, func(c *clusterapi.Config) { api.ClusterAPI, c.API, c.DryRun = c.API, api, true })
+	second := newDaemonSet()
+	second.Namespace = "second"
+	_, err := fake.Create(w.cluster, second)
+	require.NoError(t, err)
+	w.deliver()
+	loads := func() (count int) {
+		for _, key := range []types.NamespacedName{agent, keyOf(second)} {
+			api.afterObserve = func() { count++ }
+			_, err := w.driver.Sync(t.Context(), key)
+			require.NoError(t, err)
+		}
+		return count
+	}
+	require.Equal(t, 2, loads())
+	w.driver.NewEventMapper().Pod(otherPod("deleted", 0), otherPod("deleted", 0))
+	require.Equal(t, 1, loads())
+	require.Zero(t, loads())
+}

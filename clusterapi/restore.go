@@ -11,12 +11,6 @@ func restored[T any, P pointer[T]](prev, cur P) bool {
 // reload makes the next sync load all objects again.
 func (s *state) reload() { s.update(unload) }
 
-func (d *Driver) reloadAll() {
-	for _, s := range d.daemonSets {
-		s.reload()
-	}
-}
-
 func unload(s *state) { s.loaded = false }
 
 // objectRestored stops waiting for the last write to a restored object, because the cache may never show it. The other

@@ -34,10 +34,10 @@ type state struct {
 	lostEvents bool           // whether changes was full since the last load began
 
 	// A step uses these fields only after Driver.hold, and can then unlock Driver.mu. Events use them only through update.
-	planner  *daemonset.Planner
-	loaded   bool      // whether events keep the planner up to date
-	noRecord bool      // Options.NoRecord of the planner
-	absent   labelKeys // that no object of the planner has; see snapshotWithLabels
+	planner      *daemonset.Planner
+	loaded       bool      // whether events keep the planner up to date
+	noRecord     bool      // Options.NoRecord of the planner
+	absentLabels labelKeys // that no object of the planner has; see snapshotWithLabels
 
 	objects expectations.Expectations  // all writes except creations and deletions of pods
 	pods    *expectations.Expectations // creations and deletions of pods

@@ -34,7 +34,7 @@ func (c *cluster) load(o Objects, allNodes map[string]*corev1.Node) error {
 	c.unknownFields = slices.Concat(c.history.unknownFields, plain.MarkedFields(c.template.Annotations))
 	c.readPolicy()
 	c.omitsExcluded = !c.rollout.Policy.Rules.KeepStable // with it, the matcher does not decide alone
-	c.allNodes, c.loadedNodes = allNodes, len(o.Nodes)
+	c.allNodes = allNodes
 	if err := c.loadNodes(o.Nodes); err != nil {
 		return err
 	}

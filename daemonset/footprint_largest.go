@@ -18,7 +18,7 @@ const maxCombinations = 10_000
 
 // Largest returns the worst case for a node of which some labels are not known yet, such as its zone. The argument possible
 // has the values that each of these labels can get; see also [NoLabel]. A label that the node has already keeps its value, and
-// one without values stays absent. Largest modifies neither argument.
+// one without values stays absent. Largest modifies neither argument. As with OnNode, a nil node has no pods.
 //
 // It tries each combination of the values as [Footprints.OnNode] does, and returns:
 //
@@ -27,8 +27,8 @@ const maxCombinations = 10_000
 //     their requests. If Options.CustomizePod makes different pods for a DaemonSet, Pods contains each of them.
 //   - Absent with the DaemonSets that have no pod in any combination. The findings are those for the first value of each label.
 //
-// More than 10,000 combinations give an *InvalidError. Only the labels count that a DaemonSet selects by, unless the footprints
-// have Options.CustomizePod or Options.Scheduling, which can read any label.
+// More than 10,000 combinations give an *InvalidError. Only the labels count that a DaemonSet selects by, unless
+// Options.CustomizePod or Options.Scheduling applies to the node, which can read any label. Repeated values count once.
 func (f *Footprints) Largest(node *corev1.Node, possible map[string][]string) (Footprint, error) {
 	if node == nil {
 		return f.OnNode(nil), nil
@@ -66,6 +66,7 @@ func (f *Footprints) openLabels(node *corev1.Node, possible map[string][]string)
 		if len(label.values) == 0 || metav1.HasLabel(node.ObjectMeta, key) || f.selectorsDecide(node) && !f.selectsBy(label) {
 			continue
 		}
+		label.values = distinct(label.values)
 		open = append(open, label)
 		if len(label.values) > maxCombinations/combinations {
 			return nil, tooManyCombinations(open)
@@ -73,6 +74,16 @@ func (f *Footprints) openLabels(node *corev1.Node, possible map[string][]string)
 		combinations *= len(label.values)
 	}
 	return open, nil
+}
+
+// distinct returns each value once, in the order of the list.
+func distinct(values []string) []string {
+	seen := map[string]bool{}
+	return slices.DeleteFunc(slices.Clone(values), func(value string) bool {
+		repeated := seen[value]
+		seen[value] = true
+		return repeated
+	})
 }
 
 func (f *Footprints) selectsBy(label openLabel) bool {

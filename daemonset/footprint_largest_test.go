@@ -5,6 +5,7 @@ import (
 	"maps"
 	"math/rand/v2"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -76,15 +77,19 @@ func TestLargestKeepsTheHostPortOfAZonalDaemon(t *testing.T) {
 func TestLargestLimitsTheCombinations(t *testing.T) {
 	sets := []*appsv1.DaemonSet{plantest.DaemonSet("ops/dns", plantest.Select("zone", "a"), plantest.Select("type", "small"))}
 	footprints := daemonset.NewFootprints(sets, daemonset.Options{})
-	possible := map[string][]string{"zone": make([]string, 100), "type": make([]string, 100), "unused": make([]string, 100)}
+	var values []string
+	for i := range 100 {
+		values = append(values, strconv.Itoa(i))
+	}
+	possible := map[string][]string{"zone": slices.Concat(values, values), "type": values, "unused": values}
 	_, err := footprints.Largest(&corev1.Node{}, possible)
-	require.NoError(t, err, "no daemon selects the third label")
+	require.NoError(t, err, "repeated values count once, and no daemon selects the third label")
 
 	var invalid *daemonset.InvalidError
 	_, err = daemonset.NewFootprints(sets, daemonset.Options{CustomizePod: sizeByZone}).Largest(&corev1.Node{}, possible)
 	require.ErrorAs(t, err, &invalid, "the function can read it")
 
-	possible["zone"] = make([]string, 101)
+	possible["zone"] = append(possible["zone"], "one more")
 	_, err = footprints.Largest(&corev1.Node{}, possible)
 	require.EqualError(t, err, `daemonset: invalid possible: 100 values of "type" times 101 values of "zone" are more than 10000 combinations; `+
 		"set one of these labels on the node, and call Largest for each of its values")

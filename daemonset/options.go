@@ -88,6 +88,9 @@ func (o Options) burst() int {
 
 // OccupancyFunc returns what the pods on a node use. It may count the pods of the DaemonSet too. Nil
 // means an empty node. The function must be pure, and the library only reads the result.
+//
+// With this function, a Driver does not wait until its cache shows the pods that it has created for other DaemonSets.
+// The function must therefore count a pod as soon as ClusterAPI.CreatePod returns, or two DaemonSets can take the same room.
 type OccupancyFunc func(node string) *fit.Occupancy
 
 // SurgePolicy says what an update with maxSurge does on a node without space for two pods of the DaemonSet.

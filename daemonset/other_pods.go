@@ -81,7 +81,7 @@ func (c *cluster) setOthers(name string, pods []*corev1.Pod) {
 	c.markNamed(name)
 }
 
-// occupancy adds up what the other pods use on a node.
+// occupancy adds up what the other pods use on a node, and notes that the outcome depends on it.
 func (e *evaluator) occupancy(n *node) *fit.Occupancy {
 	n.outcome.readsRoom = true
 	switch {

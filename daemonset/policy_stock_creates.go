@@ -17,6 +17,7 @@ const (
 	// promptInterval is the time between two writes of promptController.
 	promptInterval = time.Second
 	// maxPromptedNodes is the largest cluster in which these tries give the unluckiest node its pod in about a minute.
+	// Excluded nodes do not count: they lengthen the map, but also the distance between the other nodes.
 	maxPromptedNodes = 50
 )
 
@@ -45,7 +46,7 @@ func (a *attempt) promptController(plan *Plan, r *rollout.Record) {
 // promptController. Meanwhile no pod is replaced, because its node could stay without the daemon for hours.
 func (a *attempt) blockingCreates() (nodes []string) {
 	switch {
-	case !a.options.Steer, a.size() <= maxPromptedNodes:
+	case !a.options.Steer, len(a.nodes) <= maxPromptedNodes:
 		return nil
 	case !a.onTrial(): // the pods of a bad release must go
 		return nil

@@ -96,7 +96,7 @@ func (c *cluster) trackBlocked(n *node) {
 		return
 	}
 	if c.shared != nil {
-		c.shared.Watch(n.name, n.outcome.readsRoom || c.needsRoom(n))
+		c.shared.Watch(n.name, n.outcome.readsRoom || c.needsRoom(n)) // decide runs before the outcome begins, so it cannot set readsRoom
 	}
 	old, was := c.blocked[n]
 	codes := c.suspensionCodes(n)
@@ -132,11 +132,12 @@ func (c *cluster) blockedNodes() []blockedNode {
 
 // placementOf returns whether a node can run a pod, with all findings that prevent it.
 func (e *evaluator) placementOf(n *node) placement.Result {
-	fits := e.fit != nil && e.options.Scheduling != nil
+	checksFit := e.fit != nil && e.options.Scheduling != nil
+	countedOnlyPorts := checksFit && !e.needsRoom(n) // see decide
 	switch {
-	case n.decision == placement.Run && (!fits || e.needsRoom(n)): // otherwise decide has not counted all pods
+	case n.decision == placement.Run && !countedOnlyPorts:
 		return placement.Result{Decision: placement.Run}
-	case !fits:
+	case !checksFit:
 		return e.matcher.Evaluate(n.obj)
 	}
 	return e.fitFor(n).Evaluate(n.obj, e.occupancy(n), n.podObjects()...)

@@ -25,9 +25,10 @@ type Index struct {
 	stored map[*corev1.Pod]*entry // the same entries; a load finds most pods here, without reading their memory
 	groups map[string]*group      // by the result of groupOf
 
-	clock   uint64            // advances with each event and each load
-	loads   int               // how many are running
-	deleted map[identity]bool // while a load is running, which can still contain these pods
+	clock     uint64            // advances with each event and each load
+	doubtedAt uint64            // the time of the last event that only a later load can explain; zero if there is none
+	loads     int               // how many are running
+	deleted   map[identity]bool // while a load is running, which can still contain these pods
 }
 
 type entry struct {
@@ -47,37 +48,35 @@ func New() *Index {
 	}
 }
 
-// Pod returns the pod with this key; nil if there is none.
-func (x *Index) Pod(key types.NamespacedName) *corev1.Pod {
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	if e := x.pods[key]; e != nil {
-		return e.pod
-	}
-	return nil
-}
-
 // Changes names the groups of pods that have changed. Pass it to [View.Refresh].
 type Changes map[string]bool
 
 // Update applies an event. Right after a load, events can be older than the pods of the Index, and it ignores those.
-// If the event updates a pod that the Index lacks, only a load can tell whether the pod still exists. Then ok is false.
-func (x *Index) Update(prev, cur *corev1.Pod) (changes Changes, ok bool) {
+func (x *Index) Update(prev, cur *corev1.Pod) Changes {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.clock++
-	changes = Changes{}
+	changes := Changes{}
 	if cur == nil {
 		x.delete(prev, changes)
-		return changes, true
+		return changes
 	}
 	switch known := x.pods[kube.KeyOf(cur)]; {
-	case known == nil && prev != nil:
-		return nil, false
+	case prev != nil && known == nil: // the pod is deleted already, or an event was lost
+		x.doubtedAt = x.clock
+	case prev != nil && expectations.Older(cur.ResourceVersion, prev.ResourceVersion): // etcd was restored
+		x.doubtedAt = x.clock
 	case known == nil || !expectations.Older(cur.ResourceVersion, known.pod.ResourceVersion):
 		x.put(cur, x.clock, changes)
 	}
-	return changes, true
+	return changes
+}
+
+// NeedsLoad reports whether an event has contradicted the Index, and no load has repaired it since.
+func (x *Index) NeedsLoad() bool {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	return x.doubtedAt > 0
 }
 
 func (x *Index) delete(pod *corev1.Pod, changes Changes) {

@@ -77,13 +77,26 @@ func TestEventsBehindALoad(t *testing.T) {
 	old.UID = "before it was recreated"
 	load(x, pod("a", "5", "n"))
 	for _, event := range [][2]*corev1.Pod{{nil, old}, {old, nil}, {nil, pod("a", "4", "n")}} {
-		changes, ok := x.Update(event[0], event[1])
-		assert.True(t, ok)
-		assert.Empty(t, changes)
+		assert.Empty(t, x.Update(event[0], event[1]))
+		assert.False(t, x.NeedsLoad())
 	}
-	_, ok := x.Update(pod("b", "2", "n"), pod("b", "3", "n"))
-	assert.False(t, ok, "the pod is deleted already, or its first event was lost")
-	assert.Equal(t, []string{"a5"}, content(x.View()))
+}
+
+func TestOnlyALaterLoadEndsADoubt(t *testing.T) {
+	for name, event := range map[string][2]*corev1.Pod{
+		"an update of an unknown pod": {pod("b", "2", "n"), pod("b", "3", "n")},
+		"a restore of etcd":           {pod("a", "5", "n"), pod("a", "4", "n")},
+	} {
+		x, a := podindex.New(), pod("a", "5", "n")
+		load(x, a)
+		earlier := x.BeginLoad()
+		assert.Empty(t, x.Update(event[0], event[1]), name)
+		earlier.Merge([]*corev1.Pod{a})
+		earlier.End()
+		assert.True(t, x.NeedsLoad(), name)
+		load(x, a)
+		assert.False(t, x.NeedsLoad(), name)
+	}
 }
 
 func TestViewChangesOnlyInRefresh(t *testing.T) {
@@ -92,11 +105,13 @@ func TestViewChangesOnlyInRefresh(t *testing.T) {
 	load(x, pod("a", "1", "n"))
 	v, changed := x.View(), []string(nil)
 	v.Follow(func(node string) { changed = append(changed, node) })
-	changes, _ := x.Update(nil, withPort)
+	changes, key := x.Update(nil, withPort), types.NamespacedName{Namespace: "ns", Name: "b"}
+	require.Nil(t, v.Pod(key), "an expectation must not end before the plan counts the pod")
 	require.Equal(t, 1, v.Occupancy("n", ignoreNone).Len())
 
 	v.Refresh(changes)
 	assert.Equal(t, []string{"n"}, changed)
+	assert.Same(t, withPort, v.Pod(key))
 	assert.Equal(t, 1, v.Occupancy("n", func(p *corev1.Pod) bool { return p == withPort }).Len())
 	assert.Equal(t, 2, v.Occupancy("n", ignoreNone).Len(), "another DaemonSet still counts the pod")
 	assert.Equal(t, 1, v.HostPorts("n", ignoreNone).Len())
@@ -108,5 +123,4 @@ func TestReplaceSeesAPodThatWasModifiedInPlace(t *testing.T) {
 	require.Equal(t, 1, x.Replace([]*corev1.Pod{a}).Occupancy("n", ignoreNone).Len())
 	a.Status.Phase = corev1.PodSucceeded
 	assert.Zero(t, x.Replace([]*corev1.Pod{a}).Occupancy("n", ignoreNone).Len())
-	assert.Same(t, a, x.Pod(types.NamespacedName{Namespace: "ns", Name: "a"}))
 }

@@ -52,6 +52,9 @@ func (l *Load) Merge(lists ...[]*corev1.Pod) Changes {
 			x.remove(pod, changes)
 		}
 	}
+	if x.doubtedAt < l.start {
+		x.doubtedAt = 0
+	}
 	return changes
 }
 

@@ -5,6 +5,7 @@ import (
 	"sync"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/placement/fit"
@@ -47,6 +48,20 @@ func (v *View) Watch(node string, depends bool) {
 
 // Watched returns the nodes on whose free resources the plan depends, by name. The caller owns the result.
 func (v *View) Watched() []string { return slices.Clone(v.watched) }
+
+// Pod returns the pod with this key. It returns nil if the View lacks it, or if the Index no longer has it on the same node.
+func (v *View) Pod(key types.NamespacedName) *corev1.Pod {
+	v.index.mu.Lock()
+	defer v.index.mu.Unlock()
+	if e := v.index.pods[key]; e != nil {
+		for _, pod := range v.groups[groupOf(e.pod)].all() {
+			if kube.KeyOf(pod) == key {
+				return pod
+			}
+		}
+	}
+	return nil
+}
 
 // Pods returns all pods in any order. The caller owns the result.
 func (v *View) Pods() []*corev1.Pod {

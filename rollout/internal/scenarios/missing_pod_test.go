@@ -178,8 +178,7 @@ func TestSteeringStallsLargeClusterBesideFailingCreate(t *testing.T) {
 	}
 }
 
-// kube-controller-manager orders its creates by a map of all nodes, so a small pool of a large cluster has the same problem.
-func TestSteeringStallsSmallPoolOfLargeCluster(t *testing.T) {
+func TestSteeringUpdatesSmallPoolOfLargeClusterBesideFailingCreate(t *testing.T) {
 	ds := plantest.DaemonSet("demo/agent", plantest.Image("v1"), plantest.OnDelete(), plantest.Policy("{"+production+"}"), plantest.Select("pool", "small"))
 	l := install(t, ds, daemonset.Options{Steer: true}, numberedNodes(51))
 	for _, name := range numberedNodes(10) {
@@ -189,11 +188,7 @@ func TestSteeringStallsSmallPoolOfLargeCluster(t *testing.T) {
 	l.refuseCreatesOn("n07")
 	l.release("v2")
 	l.run(70 * time.Second)
-	l.requirePhase(rollout.ProgressDeadlineExceeded, "while it fails for these nodes: n07.")
-	l.requireSamePlan()
-	require.Len(t, l.nodesWith("v1"), 9)
-
-	l.refuses = nil
+	require.False(t, l.compute().Rollout.Stalled)
 	l.run(time.Hour)
-	l.requirePhase(rollout.Complete)
+	require.Len(t, l.nodesWith("v2"), 9)
 }

@@ -23,7 +23,7 @@ func (k labelKeys) onPod(pod *corev1.Pod) bool    { return pod.Labels[k.pod] != 
 func (o *Observation) snapshotWithLabels(nodeLabel, podLabel string) (snapshot daemonset.Snapshot, found bool) {
 	s, keys := o.state, labelKeys{nodeLabel, podLabel}
 	defer o.driver.hold(s)()
-	if s.absent == keys {
+	if s.absentLabels == keys {
 		return snapshot, false
 	}
 	snapshot = o.heldSnapshot()
@@ -32,7 +32,7 @@ func (o *Observation) snapshotWithLabels(nodeLabel, podLabel string) (snapshot d
 		found = slices.ContainsFunc(snapshot.Objects.Nodes, keys.onNode) || slices.ContainsFunc(snapshot.Objects.Pods, ownHasLabel)
 	})
 	if !found {
-		s.absent = keys
+		s.absentLabels = keys
 	}
 	return snapshot, found
 }
