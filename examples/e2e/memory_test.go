@@ -208,7 +208,7 @@ func (c *memoryCluster) estimate() float64 {
 
 // estimateForPlacing returns the MiB that docs/install.md adds for --place-pods.
 func (c *memoryCluster) estimateForPlacing() float64 {
-	return float64(c.daemonPods+c.otherPods) * (4 + 0.2*float64(len(c.daemonSets()))) / 1024
+	return float64(6*(c.daemonPods+c.otherPods)+len(c.daemonSets())*c.nodeCount/20) / 1024
 }
 
 // peak runs a program, and returns its peak memory in MiB.
