@@ -79,7 +79,13 @@ func (s *state) snapshot() daemonset.Objects {
 	}
 	selector, err := metav1.LabelSelectorAsSelector(o.DaemonSet.Spec.Selector)
 	isOwn := func(pod *corev1.Pod) bool {
-		return s.reads(pod) && (metav1.GetControllerOfNoCopy(pod) != nil || err == nil && selector.Matches(labels.Set(pod.Labels)))
+		switch {
+		case !s.reads(pod):
+			return false
+		case metav1.GetControllerOfNoCopy(pod) != nil: // a pod or a pull pod of the DaemonSet
+			return true
+		}
+		return err == nil && selector.Matches(labels.Set(pod.Labels)) // an orphan to adopt
 	}
 	own := slices.DeleteFunc(o.Pods, func(pod *corev1.Pod) bool { return !isOwn(pod) })
 	others := slices.DeleteFunc(s.view().Pods(), func(pod *corev1.Pod) bool { return isOwn(pod) || isOwn(s.planner.Pod(kube.KeyOf(pod))) })

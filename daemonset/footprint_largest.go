@@ -27,8 +27,8 @@ const maxCombinations = 10_000
 //     their requests. If Options.CustomizePod makes different pods for a DaemonSet, Pods contains each of them.
 //   - Absent with the DaemonSets that have no pod in any combination. The findings are those for the first value of each label.
 //
-// More than 10,000 combinations give an *InvalidError. Only the labels count that a DaemonSet selects by, unless
-// Options.CustomizePod or Options.Scheduling applies to the node, which can read any label. Repeated values count once.
+// More than 10,000 combinations give an *InvalidError. Repeated values count once, and only the labels count that a DaemonSet
+// selects by. All labels count with Options.CustomizePod, or with Options.Scheduling if the node has resources.
 func (f *Footprints) Largest(node *corev1.Node, possible map[string][]string) (Footprint, error) {
 	if node == nil {
 		return f.OnNode(nil), nil
@@ -63,7 +63,9 @@ func (f *Footprints) openLabels(node *corev1.Node, possible map[string][]string)
 	combinations := 1
 	for _, key := range slices.Sorted(maps.Keys(possible)) {
 		label := openLabel{key, possible[key]}
-		if len(label.values) == 0 || metav1.HasLabel(node.ObjectMeta, key) || f.selectorsDecide(node) && !f.selectsBy(label) {
+		isKnown := len(label.values) == 0 || metav1.HasLabel(node.ObjectMeta, key)
+		isUnread := f.selectorsDecide(node) && !f.selectsBy(label)
+		if isKnown || isUnread {
 			continue
 		}
 		label.values = distinct(label.values)

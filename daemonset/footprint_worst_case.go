@@ -17,18 +17,18 @@ type worstCase struct {
 	open []openLabel
 
 	requests requestList
-	chances  []chance // in the order of the candidates
+	outcomes []candidateOutcome // in the order of the candidates
 }
 
-// chance is what one candidate has got in all combinations.
-type chance struct {
+// candidateOutcome is what one candidate has got in all combinations.
+type candidateOutcome struct {
 	pod     *corev1.Pod      // nil if it has got none
 	others  []*corev1.Pod    // that Options.CustomizePod has made different
 	refusal placement.Result // for the first value of each label, if it has got no pod
 }
 
 func newWorstCase(f *Footprints, node *corev1.Node, open []openLabel) *worstCase {
-	w := &worstCase{Footprints: f, node: *node, open: open, chances: make([]chance, len(f.candidates))}
+	w := &worstCase{Footprints: f, node: *node, open: open, outcomes: make([]candidateOutcome, len(f.candidates))}
 	w.node.Labels = make(map[string]string, len(node.Labels)+len(open))
 	maps.Copy(w.node.Labels, node.Labels)
 	return w
@@ -57,8 +57,8 @@ func (w *worstCase) tryAllRules() {
 		sum = sum[:0]
 		next := 0
 		w.place(&w.node, func(c *candidate, result placement.Result) {
-			if w.chances[next].refusal = result; len(result.Findings) == 0 {
-				w.chances[next].add(c.pod)
+			if w.outcomes[next].refusal = result; len(result.Findings) == 0 {
+				w.outcomes[next].add(c.pod)
 				sum = sum.plus(c.requests)
 			}
 			next++
@@ -67,7 +67,7 @@ func (w *worstCase) tryAllRules() {
 	})
 }
 
-func (c *chance) add(pod *corev1.Pod) {
+func (c *candidateOutcome) add(pod *corev1.Pod) {
 	isPod := func(other *corev1.Pod) bool { return other == pod || reflect.DeepEqual(other, pod) }
 	if c.pod == nil {
 		c.pod = pod
@@ -86,16 +86,16 @@ func (w *worstCase) trySelectors() {
 			sum = sum[:0]
 			for _, i := range p.candidates {
 				if c := &w.candidates[i]; c.matcher.Decide(&w.node).ShouldRun() {
-					w.chances[i].pod, sum = c.pod, sum.plus(c.requests)
+					w.outcomes[i].pod, sum = c.pod, sum.plus(c.requests)
 				}
 			}
 			most = most.atLeast(sum)
 		})
 		w.requests = w.requests.plus(most)
 	}
-	for i := range w.chances {
-		if w.chances[i].pod == nil {
-			w.chances[i].refusal = forNewNode(w.candidates[i].matcher.Evaluate(&w.node))
+	for i := range w.outcomes {
+		if w.outcomes[i].pod == nil {
+			w.outcomes[i].refusal = forNewNode(w.candidates[i].matcher.Evaluate(&w.node))
 		}
 	}
 }
@@ -131,8 +131,8 @@ func (w *worstCase) independentParts() []part {
 
 func (w *worstCase) footprint() Footprint {
 	out := Footprint{Requests: w.requests.resourceList(), Absent: slices.Clone(w.invalid)}
-	for i := range w.chances {
-		if c := &w.chances[i]; c.pod == nil {
+	for i := range w.outcomes {
+		if c := &w.outcomes[i]; c.pod == nil {
 			out.Absent = append(out.Absent, Absence{DaemonSet: w.candidates[i].ds.ref, Placement: c.refusal})
 		} else {
 			out.Pods = append(append(out.Pods, c.pod), c.others...)

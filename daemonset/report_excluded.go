@@ -38,12 +38,12 @@ func (c *cluster) ignores(n *node) bool {
 // maxKnownFindings limits the memory of an explainer if nodes differ, as in the label of their host name.
 const maxKnownFindings = 256
 
-// explainer evaluates only one of the excluded nodes that look the same to the matcher.
+// explainer evaluates only one of the excluded nodes that have the same selected labels and taints.
 type explainer struct {
 	*cluster
 	labels []string                       // that the matcher reads
-	known  map[string][]placement.Finding // by the result of looks; nil if findings can depend on more
-	buffer []byte                         // for looks
+	known  map[string][]placement.Finding // by the result of keyOf; nil if findings can depend on more
+	buffer []byte                         // for keyOf
 	unused []placement.Finding            // memory for the copies of the next nodes
 }
 
@@ -56,16 +56,15 @@ func (c *cluster) newExplainer() explainer {
 }
 
 func (e *explainer) placementOf(n *node) placement.Result {
-	hasTime := func(t corev1.Taint) bool { return t.TimeAdded != nil }
-	if e.known == nil || n.decision != placement.Exclude || slices.ContainsFunc(n.obj.Spec.Taints, hasTime) || placement.IsShuttingDown(n.obj) {
+	if e.known == nil || n.decision != placement.Exclude || hasOwnFindings(n.obj) {
 		return e.cluster.placementOf(n)
 	}
-	looks := e.looks(n.obj)
-	findings, found := e.known[string(looks)]
+	key := e.keyOf(n.obj)
+	findings, found := e.known[string(key)]
 	if !found {
 		result := e.cluster.placementOf(n)
 		if len(e.known) < maxKnownFindings {
-			e.known[string(looks)] = result.Findings
+			e.known[string(key)] = result.Findings
 		}
 		return result
 	}
@@ -77,8 +76,14 @@ func (e *explainer) placementOf(n *node) placement.Result {
 	return placement.Result{Decision: placement.Exclude, Findings: findings}
 }
 
-// looks returns the labels and taints that the matcher reads. The result is valid until the next call.
-func (e *explainer) looks(node *corev1.Node) []byte {
+// hasOwnFindings reports whether the findings for a node contain something that keyOf leaves out.
+func hasOwnFindings(node *corev1.Node) bool {
+	hasTime := func(t corev1.Taint) bool { return t.TimeAdded != nil }
+	return slices.ContainsFunc(node.Spec.Taints, hasTime) || placement.IsShuttingDown(node)
+}
+
+// keyOf returns the labels and taints that the matcher reads. The result is valid until the next call.
+func (e *explainer) keyOf(node *corev1.Node) []byte {
 	b := e.buffer[:0]
 	add := func(text string) { b = append(binary.AppendUvarint(b, uint64(len(text))+1), text...) }
 	for _, key := range e.labels {

@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
 // This file finds what a placement.Matcher reads of a node, apart from its taints and its shutdown.
@@ -12,7 +14,7 @@ import (
 // selectedLabels returns the keys in the node selector and the required node affinity, each once.
 func selectedLabels(spec *corev1.PodSpec) []string {
 	keys := slices.Sorted(maps.Keys(spec.NodeSelector))
-	for _, term := range requiredTerms(spec) {
+	for _, term := range kube.RequiredTerms(spec) {
 		for _, expression := range term.MatchExpressions {
 			keys = append(keys, expression.Key)
 		}
@@ -22,13 +24,5 @@ func selectedLabels(spec *corev1.PodSpec) []string {
 }
 
 func selectsByName(spec *corev1.PodSpec) bool {
-	return spec.NodeName != "" || slices.ContainsFunc(requiredTerms(spec), func(t corev1.NodeSelectorTerm) bool { return len(t.MatchFields) > 0 })
-}
-
-func requiredTerms(spec *corev1.PodSpec) []corev1.NodeSelectorTerm {
-	a := spec.Affinity
-	if a == nil || a.NodeAffinity == nil || a.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution == nil {
-		return nil
-	}
-	return a.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution.NodeSelectorTerms
+	return spec.NodeName != "" || slices.ContainsFunc(kube.RequiredTerms(spec), func(t corev1.NodeSelectorTerm) bool { return len(t.MatchFields) > 0 })
 }

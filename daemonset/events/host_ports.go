@@ -32,7 +32,10 @@ func (x *DaemonSetIndex) rivals(prev, cur *corev1.Pod) []types.NamespacedName {
 		return nil
 	}
 	before, after := portHolder(prev), portHolder(cur)
-	if before == nil && after == nil || sameUsage(before, after) && sameNode(before, after) {
+	switch {
+	case before == nil && after == nil: // most pods have no host port
+		return nil
+	case sameNode(before, after) && sameUsage(before, after):
 		return nil
 	}
 	var keys []types.NamespacedName

@@ -34,14 +34,21 @@ func AffectsPlacement(prev, cur *corev1.Node) bool {
 // Options.Policy or Options.Steer, it is also the case if the deletion of the node begins or ends, if its annotations or its cordon
 // change, or if an outage begins, changes or ends. With Options.Scheduling or Options.Surge, each deletion of a node counts.
 func (x *DaemonSetIndex) AffectsNode(prev, cur *corev1.Node) bool {
-	return AffectsPlacement(prev, cur) || x.affectsFit(prev, cur) || (x.options.Policy != nil || x.options.Steer) && affectsRollouts(prev, cur)
+	if AffectsPlacement(prev, cur) || x.affectsFit(prev, cur) {
+		return true
+	}
+	canHavePolicy := x.options.Policy != nil || x.options.Steer
+	return canHavePolicy && affectsRollouts(prev, cur)
 }
 
 // affectsFit reports whether plans count other pods, and a node is deleted or its placement can change. The rules of Kubernetes
 // are not enough then: an eligible node can stay without a pod for long, and package fit reads more labels than the template names.
 func (x *DaemonSetIndex) affectsFit(prev, cur *corev1.Node) bool {
 	readsOtherPods := x.options.Scheduling != nil || x.options.Surge != daemonset.SurgeAnyway
-	return readsOtherPods && prev != nil && (cur == nil || AffectsPlacement(prev, cur))
+	if !readsOtherPods || prev == nil {
+		return false
+	}
+	return cur == nil || AffectsPlacement(prev, cur)
 }
 
 func affectsRollouts(prev, cur *corev1.Node) bool {
@@ -81,7 +88,9 @@ func (x *DaemonSetIndex) NodeChanged(prev, cur *corev1.Node, pods []*corev1.Pod)
 	affectsPlacement, affectsFit := AffectsPlacement(prev, cur), x.affectsFit(prev, cur)
 	var keys []types.NamespacedName
 	for _, ds := range x.daemonSets {
-		if ds.hasPolicy || affectsPlacement && ds.isAffected(prev, cur, owners) || affectsFit && ds.uses(prev, cur, owners) {
+		byPlacement := affectsPlacement && ds.isAffected(prev, cur, owners)
+		byFit := affectsFit && ds.uses(prev, cur, owners)
+		if ds.hasPolicy || byPlacement || byFit {
 			keys = append(keys, ds.key)
 		}
 	}

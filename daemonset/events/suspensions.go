@@ -97,7 +97,8 @@ func (s *Suspensions) Forget(key types.NamespacedName) {
 func (s *Suspensions) PodChanged(prev, cur *corev1.Pod) []types.NamespacedName {
 	before, occupied := occupiedNode(prev)
 	after, occupies := occupiedNode(cur)
-	if occupied && occupies && before == after && (!s.matters(after) || sameUsage(prev, cur)) {
+	staysOnNode := occupied && occupies && before == after
+	if staysOnNode && (!s.matters(after) || sameUsage(prev, cur)) {
 		return nil
 	}
 	var left, entered []types.NamespacedName
@@ -125,7 +126,10 @@ func sameUsage(a, b *corev1.Pod) bool {
 // NodeChanged returns the DaemonSets that wait on a node which is deleted or changes. Heartbeats and the lists of
 // images and volumes are no change. [DaemonSetIndex.NodeChanged] handles new nodes.
 func (s *Suspensions) NodeChanged(prev, cur *corev1.Node) []types.NamespacedName {
-	if prev == nil || !s.matters(prev.Name) || cur != nil && sameForFit(prev, cur) {
+	switch {
+	case prev == nil || !s.matters(prev.Name):
+		return nil
+	case cur != nil && sameForFit(prev, cur):
 		return nil
 	}
 	return s.nodeChanged(prev.Name)
@@ -140,7 +144,7 @@ func sameForFit(a, b *corev1.Node) bool {
 	return slices.EqualFunc(a.Status.Conditions, b.Status.Conditions, sameCondition) && equality.Semantic.DeepEqual(fields(a), fields(b))
 }
 
-// matters reports whether a DaemonSet waits on a node, or can turn out to. It saves comparing the objects of most events.
+// matters reports whether a DaemonSet waits on a node, or has a running sync whose plan can wait there. It saves comparing the objects of most events.
 func (s *Suspensions) matters(node string) bool {
 	return slices.ContainsFunc(s.keys, func(key types.NamespacedName) bool {
 		ds := s.daemonSets[key]

@@ -11,6 +11,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 	"github.com/daemonplan/daemonplan/internal/holders"
+	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/placement"
 )
 
@@ -59,7 +60,7 @@ func ofFinding(f placement.Finding, spec *corev1.PodSpec, node *corev1.Node, pre
 		explained.Problem = "spec.nodeName of the pod template is " + spec.NodeName
 	case found && f.Code != placement.InvalidNodeAffinity:
 		explained.explainRequirement(requirement, node, prefixes)
-		explained.explainTerms(len(termsOf(spec)))
+		explained.explainTerms(len(kube.RequiredTerms(spec)))
 	case f.Contention != nil:
 		explained.Problem += ": " + f.Contention.Subject
 		explained.Has = holders.Amounts(f.Contention)

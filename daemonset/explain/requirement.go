@@ -10,6 +10,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/placement"
 )
 
@@ -173,14 +174,6 @@ func alternatives(values []string) string {
 	return strings.Join(shown[:last], ", ") + " or " + shown[last]
 }
 
-func termsOf(spec *corev1.PodSpec) []corev1.NodeSelectorTerm {
-	affinity := spec.Affinity
-	if affinity == nil || affinity.NodeAffinity == nil || affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution == nil {
-		return nil
-	}
-	return affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution.NodeSelectorTerms
-}
-
 // requirementAt returns the requirement at the path of a finding. It returns false if there is none, for example
 // because the path is that of a whole term or was cut.
 func requirementAt(field string, spec *corev1.PodSpec) (r corev1.NodeSelectorRequirement, ok bool) {
@@ -193,7 +186,7 @@ func requirementAt(field string, spec *corev1.PodSpec) (r corev1.NodeSelectorReq
 	_, path, _ := strings.Cut(field, ".nodeSelectorTerms")
 	isExpression, _ := fmt.Sscanf(path, "[%d].matchExpressions[%d]", &term, &index)
 	isField, _ := fmt.Sscanf(path, "[%d].matchFields[%d]", &term, &index)
-	terms := termsOf(spec)
+	terms := kube.RequiredTerms(spec)
 	if max(isExpression, isField) < 2 || term >= uint(len(terms)) {
 		return r, false
 	}

@@ -49,6 +49,15 @@ func RunningContainers(spec *corev1.PodSpec) []corev1.Container {
 	return slices.Concat(spec.Containers, slices.DeleteFunc(slices.Clone(spec.InitContainers), func(c corev1.Container) bool { return !IsSidecar(&c) }))
 }
 
+// RequiredTerms returns the terms of the required node affinity; nil if there is none.
+func RequiredTerms(spec *corev1.PodSpec) []corev1.NodeSelectorTerm {
+	a := spec.Affinity
+	if a == nil || a.NodeAffinity == nil || a.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution == nil {
+		return nil
+	}
+	return a.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution.NodeSelectorTerms
+}
+
 // HasHostPort reports whether a container of any kind has a port on the node. With hostNetwork, every port is one.
 func HasHostPort(spec *corev1.PodSpec) bool {
 	onNode := func(p corev1.ContainerPort) bool { return p.HostPort > 0 || spec.HostNetwork }

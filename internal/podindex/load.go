@@ -81,7 +81,7 @@ func sameVersion(a, b *corev1.Pod) bool {
 	return a == b || a.ResourceVersion != "" && a.ResourceVersion == b.ResourceVersion && a.UID == b.UID
 }
 
-// Replace is the load for an Index that gets no events. It returns a View of exactly these pods, which ignores nil entries.
+// Replace is the load for an Index that gets no events. It returns a View of exactly these pods, and ignores nil entries.
 // It keeps nothing that was counted, because such a caller may have modified its pods in place.
 func (x *Index) Replace(lists ...[]*corev1.Pod) *View {
 	next := New()

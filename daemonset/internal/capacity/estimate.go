@@ -20,7 +20,7 @@ func (p *Pod) rivals(node *corev1.Node, pods []*corev1.Pod) []*corev1.Pod {
 			return pods
 		}
 	}
-	return slices.DeleteFunc(pods, func(pod *corev1.Pod) bool { return !hasHostPort(p.spec) || !hasHostPort(&pod.Spec) })
+	return slices.DeleteFunc(pods, func(pod *corev1.Pod) bool { return !kube.HasHostPort(p.spec) || !kube.HasHostPort(&pod.Spec) })
 }
 
 // upperBound returns at least what a pod requests of a resource.
@@ -70,11 +70,4 @@ func amount(list corev1.ResourceList, name corev1.ResourceName) float64 {
 	default:
 		return float64(quantity.Value())
 	}
-}
-
-func hasHostPort(spec *corev1.PodSpec) bool {
-	has := func(c corev1.Container) bool {
-		return slices.ContainsFunc(c.Ports, func(p corev1.ContainerPort) bool { return spec.HostNetwork || p.HostPort > 0 })
-	}
-	return slices.ContainsFunc(spec.Containers, has) || slices.ContainsFunc(spec.InitContainers, has)
 }
