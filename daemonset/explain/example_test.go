@@ -21,6 +21,5 @@ func ExampleNode() {
 	// Output:
 	// node gpu-1: not eligible, existing pods stay
 	//   because taint dedicated=gpu:NoSchedule is not tolerated (UntoleratedNoScheduleTaint)
-	//     Find out who has set the taint, and why. If it is your own, you can remove it, which lets other pods onto the node too. If the pod must run on every node with this taint, add a toleration to the pod template, which replaces all pods: key dedicated, operator Exists, effect NoSchedule.
-	//   no change needed
+	//     Removing the taint admits other pods, so ask its owner. Or add a toleration for all such nodes, which replaces all pods: {key: dedicated, operator: Exists, effect: NoSchedule}
 }

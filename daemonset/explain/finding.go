@@ -91,19 +91,18 @@ func whyNoPod(node *corev1.Node, taint corev1.Taint) string {
 func (f *Finding) explainTaint(taint corev1.Taint) {
 	f.Problem = "taint " + taint.ToString() + " is not tolerated"
 	f.Toleration = &corev1.Toleration{Key: taint.Key, Operator: corev1.TolerationOpExists, Effect: taint.Effect}
-	owner, when := taintOwner(taint.Key)
-	if f.Remedy = owner; when != "" {
-		f.Remedy += fmt.Sprintf(" If the pod must run %s, add a toleration to the pod template, which replaces all pods: key %s, operator Exists, effect %s.",
-			when, taint.Key, taint.Effect)
+	owner, tolerate := taintOwner(taint.Key)
+	if f.Remedy = owner; tolerate != "" {
+		f.Remedy += fmt.Sprintf(" %s, which replaces all pods: {key: %s, operator: Exists, effect: %s}", tolerate, taint.Key, taint.Effect)
 	}
 }
 
 // startTaint matches the taints that keep pods off a node until a program, such as a network or storage plugin, has prepared it.
 var startTaint = regexp.MustCompile(`(?i)(not|un)[-_]?(ready|initiali[sz]ed|registered)|readiness|start-?up|bootstrap|cluster-autoscaler\.kubernetes\.io/`)
 
-// taintOwner says who removes a taint, and when a toleration is right. The second result is empty if it never is.
-func taintOwner(key string) (owner, when string) {
-	const meanwhile, everywhere = "before that", "on every node with this taint"
+// taintOwner says who removes a taint, and offers a toleration. The second result is empty if a toleration is never right.
+func taintOwner(key string) (owner, tolerate string) {
+	const meanwhile = "To run before that, add a toleration"
 	switch key {
 	case corev1.TaintNodeNotReady:
 		return "Kubernetes removes the taint when the node is ready.", meanwhile
@@ -124,12 +123,12 @@ func taintOwner(key string) (owner, when string) {
 	case startTaint.MatchString(key):
 		return "A program probably removes the taint when it has prepared the node. " + checkProgram, meanwhile
 	case fixedNodeKey.MatchString(key), roleKey.MatchString(key):
-		return "Do not remove this taint, because it describes the platform or role of the node.", everywhere + ", and works on such nodes"
+		return "Do not remove this taint of a platform or role.", "If the pod works on such nodes, add a toleration"
 	}
-	return "Find out who has set the taint, and why. If it is your own, you can remove it, which lets other pods onto the node too.", everywhere
+	return "Removing the taint admits other pods, so ask its owner.", "Or add a toleration for all such nodes"
 }
 
-const checkProgram = "If it stays, check that the program is installed and works, because a removal by hand skips its work."
+const checkProgram = "If it stays, check that program; a removal by hand skips its work."
 
 // clause returns a sentence as a part of another one.
 func clause(sentence string) string {

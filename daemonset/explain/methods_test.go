@@ -153,7 +153,7 @@ func methodCases() []methodCase {
 		return methodCase{name, inPlace, 0, change, nil, status.Progressing, "method: pull, replace (" + reason + ")"}
 	}
 	return []methodCase{
-		{"a running pull", pull, 0, nil, pulled(1, corev1.PodStatus{}), status.Waiting, "Pulling on node a;"},
+		{"a running pull", pull, 0, nil, pulled(1, corev1.PodStatus{}), status.Waiting, "): Pulling on node a\n"},
 		{"a slow pull", pull, 0, nil, pulled(11, corev1.PodStatus{}), status.Stalled, "Pulling on node a"},
 		{"a bad tag", pull, 0, nil, pulled(1, bad), status.Stalled, "PullFailed (ErrImagePull) on node a"},
 		{"a new error", pull, 0, nil, pulled(0, bad), status.Waiting, "Node a cannot pull"},
@@ -167,14 +167,14 @@ func methodCases() []methodCase {
 		{"no events", gate, 0, nil, stalled(clusterapi.SetRequest, `cannot patch resource "pods"`), status.Stalled, "PatchRefused (Forbidden)"},
 		{"a quota without events", pull, 0, nil, stalled(clusterapi.CreatePull, "exceeded quota"), status.Stalled, "CreateRefused (ResourceQuota)"},
 		{"a failed last pod", steps, 1, nil, failLast, status.Stalled, "AnalysisFailed on node a"},
-		{"a new request", gate, 0, nil, requested(1), status.Waiting, "GateClosed: 1 node"},
+		{"a new request", gate, 0, nil, requested(1), status.Waiting, "GateClosed on 1 node"},
 		{"a silent gate", gate, 0, nil, requested(11), status.Stalled, "GateClosed on node a"},
-		{"the last gate", gate, 2, nil, held(time.Minute), status.Waiting, "GateHeld: 1 node"},
+		{"the last gate", gate, 2, nil, held(time.Minute), status.Waiting, "GateHeld on 1 node"},
 		{"a forgotten gate", gate, 2, nil, held(time.Hour), status.Stalled, "GateHeld on node a"},
 		{"no verdict", steps, 1, nil, nil, status.Waiting, "kubectl dsplan verdict"},
 		{"a failed verdict", steps, 1, nil, fail, status.Stalled, "AnalysisFailed on node a"},
 		{"a patch", inPlace, 0, nil, pulled(1, done), status.Progressing, "patching 1 pod"},
-		{"a new patch", inPlace, 1, nil, patched(1), status.Waiting, "NotReady since 2026-03-10T11:59"},
+		{"a new patch", inPlace, 1, nil, patched(1), status.Waiting, "NotReady on node a for 1m, overdue in 9m"},
 		{"a slow patch", inPlace, 1, nil, patched(11), status.Stalled, "NotReady on node a"},
 		replaced("a restart", "NotOnlyImages", func(t *corev1.PodTemplateSpec, v string) { t.Annotations = map[string]string{"at": v} }),
 		replaced("a newer server", "RevisionUnknown", func(t *corev1.PodTemplateSpec, _ string) {

@@ -2,6 +2,8 @@ package explain
 
 import (
 	"cmp"
+	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -34,7 +36,7 @@ type NodeExplanation struct {
 	// Both are empty for other nodes.
 	LeftOut   daemonset.Reason `json:"leftOut,omitempty"`
 	NeedsHelp daemonset.Reason `json:"needsHelp,omitempty"`
-	// Problems are those that package status reports for the node.
+	// Problems are those that package status reports for the node. A left-out node that is down has one too.
 	Problems []status.Problem `json:"problems,omitempty"`
 	// At is the time of the snapshot, from which the text gives the duration of a problem.
 	At time.Time `json:"-"`
@@ -117,6 +119,7 @@ type explainer struct {
 	template corev1.PodSpec
 	actions  map[string][]Action         // by node
 	problems map[string][]status.Problem // by node
+	waits    []status.Wait
 	rollout  *daemonset.Rollout
 	operator string // see inspect.Operator
 	now      time.Time
@@ -127,12 +130,14 @@ type explainer struct {
 
 func newExplainer(s daemonset.Snapshot, p daemonset.Plan, o status.Options) *explainer {
 	e := &explainer{Index: inspect.NewIndex(s, p), actions: map[string][]Action{}, rollout: p.Rollout, now: s.Now}
-	if r := p.Rollout; r != nil {
+	report := status.FromPlan(s, p, o)
+	if r := report.Rollout; r != nil {
 		e.leftOut, e.needHelp = reasonsByNode(r.LeftOutBy), reasonsByNode(r.NeedHelpBy)
 	}
+	e.waits = report.Waits
 	e.prefixes = labelPrefixes{nodes: s.Objects.Nodes, unused: map[string]bool{}}
 	e.problems = map[string][]status.Problem{}
-	for _, problem := range status.FromPlan(s, p, o).Problems {
+	for _, problem := range report.Problems {
 		e.problems[problem.Node] = append(e.problems[problem.Node], problem)
 	}
 	if ds := s.Objects.DaemonSet; ds != nil {
@@ -155,7 +160,7 @@ func (e *explainer) node(report *daemonset.NodeReport) NodeExplanation {
 		Node:     report.Name,
 		Decision: report.Placement.Decision,
 		Means:    decisionText(report.Placement.Decision),
-		Actions:  e.actions[report.Name],
+		Actions:  e.actionsOn(report),
 		Reason:   report.Reason,
 		Why:      e.meaningOfWait(report.Reason),
 		Method:   report.Method,
@@ -165,6 +170,9 @@ func (e *explainer) node(report *daemonset.NodeReport) NodeExplanation {
 		At:       e.now,
 	}
 	explanation.LeftOut, explanation.NeedsHelp = e.leftOut[report.Name], e.needHelp[report.Name]
+	if p, ok := e.outage(report.Name); ok {
+		explanation.Problems = []status.Problem{p}
+	}
 	for _, f := range report.Placement.Findings {
 		explanation.Findings = append(explanation.Findings, ofFinding(f, &e.template, e.Nodes[report.Name], &e.prefixes))
 	}
@@ -174,17 +182,38 @@ func (e *explainer) node(report *daemonset.NodeReport) NodeExplanation {
 	return explanation
 }
 
+// ifEligible begins the sentences of a meaning that apply only to an eligible node.
+const ifEligible = "If the node is eligible, it gets"
+
+// actionsOn returns the actions on a node. Their meanings say whether this node gets a new pod.
+func (e *explainer) actionsOn(report *daemonset.NodeReport) []Action {
+	actions := slices.Clone(e.actions[report.Name])
+	for i := range actions {
+		switch always, pod, found := strings.Cut(actions[i].Why.Next, ifEligible); {
+		case !found:
+		case report.Placement.Decision.ShouldRun():
+			actions[i].Why.Next = always + "The node gets" + pod
+		default:
+			actions[i].Why.Next = always + "The node gets no new pod, because it is not eligible."
+		}
+	}
+	return actions
+}
+
 // meaningOfWait adds who deletes the pod, and takes the next step from the account of the rollout if only an approval, a verdict or time is missing.
 func (e *explainer) meaningOfWait(reason daemonset.Reason) Meaning {
 	m := meaningIn(e.rollout, reason)
+	if i := slices.IndexFunc(e.waits, func(w status.Wait) bool { return w.Reason == reason }); i >= 0 {
+		m.Next = cmp.Or(e.waits[i].Next, m.Next)
+	}
 	switch r := e.rollout; {
 	case reason == daemonset.UpdateOnDelete && e.operator != "":
 		m.Next = inspect.OperatorDeletes(e.operator, "the pod") + "."
 	case r == nil, reason != daemonset.CanaryIncomplete && reason != daemonset.LowerRanksFirst: // the node waits for no stage
 	case r.Phase == rollout.AwaitingApproval:
-		return Meaning{Means: "The pod is outdated, and the update waits for an approval.", Next: r.Message}
+		return Meaning{Means: "The pod is outdated, and the update waits for an approval.", Next: cmp.Or(r.Next.String(), r.Message)}
 	case r.Phase == rollout.AwaitingAnalysis:
-		return Meaning{Means: "The pod is outdated, and the update waits for an analysis.", Next: r.Message}
+		return Meaning{Means: "The pod is outdated, and the update waits for an analysis.", Next: cmp.Or(r.Next.String(), r.Message)}
 	case inspect.IsBaking(r):
 		return Meaning{
 			Means: "The pod is outdated, and the updated pods of an earlier stage are baking until " + plain.Time(r.BakingUntil) + ".",

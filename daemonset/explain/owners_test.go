@@ -28,7 +28,7 @@ func firstFinding(t *testing.T, spec *corev1.PodSpec, node *corev1.Node) explain
 }
 
 func TestOwnerOfATaint(t *testing.T) {
-	const program, person, toleration = "^A program probably removes", "^Find out who .* you can remove it", "add a toleration"
+	const program, person, toleration = "^A program probably removes", "^Removing the taint admits other pods, so ask its owner", "add a toleration"
 	for key, want := range map[string]string{
 		"node.cloudprovider.kubernetes.io/uninitialized":        "^The cloud controller manager removes.*" + toleration,
 		"node.cilium.io/agent-not-ready":                        program,

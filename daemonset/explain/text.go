@@ -3,15 +3,12 @@ package explain
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
-	"github.com/daemonplan/daemonplan/daemonset/status"
-	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
 // Describe returns an explanation as text for people and golden files. Programs should read the fields.
@@ -44,82 +41,25 @@ func DescribeGroups(groups []Group, names int) string {
 	return text.String()
 }
 
-// DescribeCauses is like [DescribeGroups], but adds the faults of each group with their evidence and the next step. If nodes
-// have the same fault, it shows the first of them. In each group, it shows the four most frequent faults of a label, and
-// counts the nodes with others. If names is negative, it shows all faults.
-func DescribeCauses(groups []Group, names int) string {
-	var lines plain.Lines
-	for i := range groups {
-		lines.WriteString(DescribeGroups(groups[i:i+1], names))
-		faults := slices.DeleteFunc(slices.Clone(groups[i].Problems), func(p status.Problem) bool { return p.Next == "" && p.Evidence == "" })
-		shown := status.Grouped(faults)
-		var others [][]status.Problem
-		if names >= 0 {
-			shown, others = inspect.Largest(shown, (*status.Problem).Label)
-		}
-		for _, equal := range shown {
-			cause := "cause: " + equal[0].Label()
-			if len(groups[i].Nodes) > 1 {
-				cause += " on " + plain.Nodes(nodesOf(equal), names)
-			}
-			lines.Add(1, plain.Words(cause, lasted(equal, groups[i].Explanation.At)))
-			for _, line := range equal[0].Lines() {
-				lines.Add(2, line)
-			}
-			if hasVariants(equal) {
-				lines.Add(2, "the evidence is from "+equal[0].Node+"; other nodes have other numbers or names")
-			}
-		}
-		for _, rest := range others {
-			lines.Add(1, "cause: "+rest[0].Label()+" with other messages on "+plain.Nodes(nodesOf(rest), names)+"; --names=-1 shows all")
-		}
-	}
-	return lines.String()
-}
-
-func nodesOf(problems []status.Problem) []string {
-	nodes := inspect.Texts(problems, func(p status.Problem) string { return p.Node })
-	slices.Sort(nodes)
-	return slices.Compact(nodes)
-}
-
-// hasVariants reports whether the messages differ in more than what surely belongs to their nodes.
-func hasVariants(problems []status.Problem) bool {
-	variant := func(p status.Problem) string {
-		return plain.Variant(p.Text, p.Node, p.Pod) + plain.Variant(p.Evidence, p.Node, p.Pod)
-	}
-	first := variant(problems[0])
-	return slices.ContainsFunc(problems[1:], func(p status.Problem) bool { return variant(p) != first })
-}
-
-// lasted says how long the oldest of the problems has lasted.
-func lasted(problems []status.Problem, now time.Time) string {
-	var first, last time.Time
-	for i := range problems {
-		first, last = kube.Earlier(first, problems[i].Since), kube.Later(last, problems[i].Since)
-	}
-	longest := plain.For(first, now)
-	if longest == plain.For(last, now) {
-		return longest
-	}
-	return strings.Replace(longest, "for ", "for up to ", 1)
-}
-
 // DescribeRemarks returns each remark as a line of text.
 func DescribeRemarks(remarks []Remark) string {
 	var lines plain.Lines
 	for _, r := range remarks {
-		subject := cmp.Or(r.Subject, "all nodes")
-		if r.Detail != "" {
-			subject += " (" + plain.Clip(r.Detail) + ")"
-		}
-		lines.Add(0, fmt.Sprintf("%s: %s: %s %s", subject, r.Reason, r.Why.Means, r.Why.Next))
+		lines.Add(0, fmt.Sprintf("%s: %s: %s %s", r.subject(), r.Reason, r.Why.Means, r.Why.Next))
 	}
 	return lines.String()
 }
 
-// DescribeRemarkGroups is like [DescribeRemarks], but has one line for all pods with the same reason. It lists the given
-// number of pods; a negative number lists all.
+func (r *Remark) subject() string {
+	subject := cmp.Or(r.Subject, "all nodes")
+	if r.Detail != "" {
+		subject += " (" + plain.Clip(r.Detail) + ")"
+	}
+	return subject
+}
+
+// DescribeRemarkGroups is like [DescribeRemarks], but is for a terminal, and has one remark for all pods with the same reason.
+// It lists the given number of pods; a negative number lists all.
 func DescribeRemarkGroups(remarks []Remark, names int) string {
 	const pod = string(daemonset.PodKind) + " "
 	key := func(r *Remark) string {
@@ -128,16 +68,21 @@ func DescribeRemarkGroups(remarks []Remark, names int) string {
 		}
 		return fmt.Sprint(*r)
 	}
-	var combined []Remark
+	var lines plain.Lines
 	for _, equal := range inspect.GroupBy(remarks, key) {
 		first := equal[0]
-		if len(equal) > 1 && strings.HasPrefix(first.Subject, pod) {
+		if len(equal) == 1 || !strings.HasPrefix(first.Subject, pod) {
+			lines.Add(0, string(first.Reason)+": "+first.subject())
+		} else {
+			lines.Add(0, string(first.Reason)+": "+plain.Count(len(equal), "pod"))
 			pods := inspect.Texts(equal, func(r Remark) string { return plain.Join(" on ", strings.TrimPrefix(r.Subject, pod), r.Detail) })
-			first.Subject, first.Detail = plain.Named(pods, "pod", names), ""
+			if names != 0 {
+				lines.Add(1, "pods: "+plain.List(pods, names))
+			}
 		}
-		combined = append(combined, first)
+		lines.Add(1, plain.Words(first.Why.Means, first.Why.Next))
 	}
-	return DescribeRemarks(combined)
+	return lines.String()
 }
 
 // untilText says when the first and the last node stop waiting. If the times are zero, the text is empty.
@@ -173,14 +118,39 @@ func (d *description) add(e *NodeExplanation, until string) {
 		action := map[Verb]string{CreatePod: "creating a pod", DeletePod: "deleting " + d.podName(a.Pod), PatchPod: "patching " + d.podName(a.Pod)}[a.Verb]
 		d.Add(1, fmt.Sprintf("%s: %s: %s %s", action, a.Reason, a.Why.Means, a.Why.Next))
 	}
-	switch listed := d.addRollout(e); {
+	d.addRollout(e)
+	switch {
 	case e.Waits():
 		d.Add(1, fmt.Sprintf("waiting%s: %s: %s %s", until, e.Reason, e.Why.Means, e.Why.Next))
 	case e.Analysis != "":
-		d.Add(1, "waiting: "+string(e.Analysis)+": The node is complete when its pod has passed the analysis.")
-	case len(e.Actions) == 0 && !listed:
-		d.Add(1, "no change needed")
+		d.Add(1, "waiting: "+string(e.Analysis)+": "+completeAfterAnalysis)
+	case e.waitsForOldPod():
+		d.Add(1, "waiting: "+countsOldPod)
+	case e.needsNothing():
+		d.Add(1, noChange)
 	}
+}
+
+const (
+	completeAfterAnalysis = "The node is complete when its pod has passed the analysis."
+	countsOldPod          = "The node counts as updated when its old pod has terminated."
+	noChange              = "no change needed"
+)
+
+// waitsForOldPod reports whether only the end of a terminating pod is missing, as after a surge.
+func (e *NodeExplanation) waitsForOldPod() bool {
+	return e.isSettled() && len(e.Pods) > 1 && e.Pods[0].State == daemonset.Terminating
+}
+
+// needsNothing reports whether the node has the pod that the user wants.
+func (e *NodeExplanation) needsNothing() bool {
+	_, reason := e.rolloutReason()
+	return e.isSettled() && reason == ""
+}
+
+// isSettled reports whether the node is eligible, and the plan neither changes it nor lets it wait.
+func (e *NodeExplanation) isSettled() bool {
+	return e.Decision.ShouldRun() && len(e.Actions) == 0 && e.Reason == ""
 }
 
 func (d *description) podName(name string) string {

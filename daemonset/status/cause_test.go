@@ -98,9 +98,10 @@ func TestCauses(t *testing.T) {
 			counts: func(c status.Counts) int { return c.Lost },
 		},
 		{
-			name: "node down", why: "the node takes precedence over the pod", since: time.Hour, cause: status.NodeDown, text: "condition Ready of the node is Unknown: NodeStatusUnknown",
+			name: "node down", why: "the node takes precedence over the pod", since: 3 * time.Hour, cause: status.NodeDown, text: "condition Ready of the node is Unknown: NodeStatusUnknown",
 			change: func(_ *corev1.Pod, node *corev1.Node) {
 				node.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionUnknown, Reason: "NodeStatusUnknown"}}
+				node.Status.Conditions[0].LastTransitionTime = metav1.NewTime(noon().Add(-3 * time.Hour))
 			},
 			counts: func(c status.Counts) int { return c.NodesDown },
 		},

@@ -193,7 +193,9 @@ func TestComparison(t *testing.T) {
 		{"port of another protocol", []group{nodes(1, besidePort(9100, "Running"), noPort, func(o *daemonset.Objects) { o.OtherPods[0].Spec.Containers[0].Ports[0].Protocol = "UDP" })}, "^$", "^Use another host port"},
 		{"port of an init container", []group{nodes(1, besidePort(80, "Running"), noPort, func(o *daemonset.Objects) { o.OtherPods[0].Spec.InitContainers = port(9100) })}, "^$", "^Use another host port"},
 		{"port on another node", []group{nodes(1, besidePort(80, "Running"), noPort), nodes(1, besidePort(9100, "Running"))}, "^$", "^Use another host port"},
-		{"port of the old pod", []group{nodes(1, besideOldPod, noPort)}, "9100/TCP is used by the pod demo/old of the DaemonSet agent$", "maxSurge"},
+		{"port of the old pod", []group{nodes(1, besideOldPod, noPort)}, "9100/TCP is used by the pod demo/old of the DaemonSet agent$", "free when that pod has terminated.$"},
+		{"port of the old pod in a surge", []group{nodes(1, besideOldPod, noPort, surge)}, "the pod demo/old of the DaemonSet agent$", "instead.$"},
+		{"unknown holder in a surge", []group{nodes(1, besideOldPod, noPort, surge, func(o *daemonset.Objects) { o.Pods[1].Spec.Containers = nil })}, "^$", "If the old pod"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			s := cluster(t, tt.give...)

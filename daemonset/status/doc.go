@@ -29,6 +29,8 @@
 //     for as long. Labels and taints have no time, so the count needs a pod that tolerates everything, and selects at most the platform.
 //   - It names a claim that all pods share, if at most one pod works and the others wait for their volume.
 //
+// If only nodes that went down before the update use up the budget, [Wait.Next] gives the budget with which the update continues.
+//
 // Advice gives the safe step first, and asks who owns an object before it changes it. A node with a deletion time, or with the
 // taint of an autoscaler or a termination handler, needs no repair. With OnDelete, the owner of the DaemonSet probably deletes the pods.
 //
@@ -36,6 +38,8 @@
 // CrashLoop (SandboxChanged), and a liveness or startup probe that ends the container gives CrashLoop (Unhealthy). A flapping readiness
 // probe shows only with events, while the pod is not ready. A rollback stores no time, so events of the undone template can count
 // until the first new pod is ready.
+//
+// Equal faults are shown once; see [Grouped].
 //
 // Long messages keep their first and last 400 bytes. In a suggested command, NAME stands for a name that cannot be shown safely.
 //

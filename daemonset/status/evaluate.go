@@ -75,6 +75,7 @@ func FromPlan(s daemonset.Snapshot, p daemonset.Plan, o Options) Report {
 	for i := range e.report.Problems {
 		e.report.Problems[i].Next = e.nextStep(&e.report.Problems[i])
 	}
+	e.adviseBudget()
 	e.report.Phase = cmp.Or(skippedPhase(p.Reason), e.withRollout(e.phase()))
 	e.report.Rollout = e.account()
 	e.report.Activity = e.activity()
@@ -94,9 +95,11 @@ type evaluation struct {
 	writes     writes
 	method     method
 	rollingOut bool
-	progresses bool   // something changes now or later, without help
-	incomplete int    // number of nodes
-	givenUp    string // see inspect.GivenUp; only from the conditions, if there is no plan
+	progresses bool     // something changes now or later, without help
+	surges     bool     // the budget is maxSurge
+	losing     []string // see inspect.LosingNodes
+	incomplete int      // number of nodes
+	givenUp    string   // see inspect.GivenUp; only from the conditions, if there is no plan
 	report     Report
 
 	differences map[string]*difference // by failing node
@@ -112,7 +115,7 @@ func newEvaluation(s daemonset.Snapshot, p daemonset.Plan, o Options) *evaluatio
 	}
 	e := &evaluation{
 		Index: inspect.NewIndex(s, p), snapshot: s, plan: p, options: o,
-		ds: s.Objects.DaemonSet, backoff: s.Backoff.Sorted(), succeeds: map[string]bool{},
+		ds: s.Objects.DaemonSet, backoff: s.Backoff.Sorted(), succeeds: map[string]bool{}, losing: inspect.LosingNodes(&p),
 	}
 	if e.ds == nil {
 		e.ds = &appsv1.DaemonSet{}
@@ -154,7 +157,7 @@ func (e *evaluation) readStatus() {
 		strategy = rollout.WithoutSurge(strategy)
 	}
 	budget, _ := rollout.BudgetFor(strategy, e.report.Counts.Desired) // Compute returns the same error
-	e.report.maxUnavailable = budget.MaxUnavailable
+	e.report.maxUnavailable, e.surges = budget.MaxUnavailable, budget.MaxSurge > 0
 }
 
 func (e *evaluation) addNode(report *daemonset.NodeReport) {

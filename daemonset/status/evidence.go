@@ -190,12 +190,24 @@ func (e *evaluation) addNodeState(p *Problem, pod *corev1.Pod) {
 	case mayBreakNetwork(pod, c):
 		p.note("", "if this pod provides the pod network, it is why the node is not ready: "+c.Message)
 	default:
-		*p = Problem{Node: p.Node, Pod: p.Pod, Since: p.Since, WasReady: p.WasReady, Cause: NodeDown}
-		p.Text = plain.Join(": ", "condition Ready of the node is "+string(c.Status), c.Reason)
+		*p = Problem{Node: p.Node, Pod: p.Pod, Since: p.Since, WasReady: p.WasReady, Cause: NodeDown, Text: inspect.OutageText(c)}
 		if c.Message != "" {
 			p.note("", c.Message)
 		}
 	}
+}
+
+// dateOutage gives the problem NodeDown the time of its node. The deadline stays that of the pod, which can be newer or older.
+func (e *evaluation) dateOutage(p *Problem) {
+	c := rollout.Outage(e.Nodes[p.Node])
+	if p.Cause != NodeDown || c == nil {
+		return
+	}
+	down := jsonTime(c.LastTransitionTime.Time)
+	if !p.Since.IsZero() && down.Sub(p.Since) > e.options.Deadline {
+		p.note("", "the pod had a problem before the node went down, since "+plain.Time(p.Since))
+	}
+	p.Since = down
 }
 
 // brokeItsNode reports whether a node may be ineligible only because its network agent fails. The status does not count

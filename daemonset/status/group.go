@@ -112,23 +112,20 @@ func (p *Problem) patternOf(line string) (shape string, values []string) {
 
 // affected names the nodes of a group, or its pods if they have no node.
 func affected(equal []Problem, limit int) string {
-	first, names := &equal[0], nodesOf(equal)
-	text := plain.Nodes(names, limit)
-	if first.Node == "" {
-		text = plain.Named(names, "pod", limit)
+	noun, names := "node", nodesOf(equal)
+	if equal[0].Node == "" {
+		noun = "pod"
 	}
-	variant := func(p Problem) string {
-		pattern := p.pattern()
-		return strings.Join(pattern.values, " ")
+	if len(names) == 1 {
+		return noun + " " + names[0]
 	}
-	shown, source := variant(*first), "; the evidence is from "+cmp.Or(first.Node, first.Pod)
-	switch {
-	case slices.ContainsFunc(equal, func(p Problem) bool { return variant(p) != shown }):
-		return text + source + ", and other nodes have other numbers or names"
-	case slices.ContainsFunc(equal, func(p Problem) bool { return p.Evidence != first.Evidence }):
-		return text + source
-	}
-	return text
+	return plain.Named(names, noun, limit)
+}
+
+// hasVariants reports whether the problems of a group differ in numbers or names that can matter.
+func hasVariants(equal []Problem) bool {
+	shown := equal[0].pattern().values
+	return slices.ContainsFunc(equal, func(p Problem) bool { return !slices.Equal(p.pattern().values, shown) })
 }
 
 // nodesOf returns the nodes of the problems, each one once. A pod without a node stands for itself.

@@ -56,14 +56,10 @@ func textsOf(t *testing.T, s daemonset.Snapshot, o daemonset.Options) map[string
 	plan, err := daemonset.Compute(s, o)
 	require.NoError(t, err)
 	r, all := status.FromPlan(s, plan, status.Options{Plan: o}), explain.NodesWith(s, plan, status.Options{Plan: o})
-	account := ""
-	if r.Rollout != nil {
-		account = r.Rollout.String() + "\n"
-	}
 	return map[string]string{
-		"status":  status.DescribeCauses(r, 10) + account,
+		"status":  status.DescribeCauses(r, 10),
 		"summary": summary.Progress(r, summary.Options{}),
-		"explain": account + explain.DescribeRemarkGroups(explain.Remarks(plan), 5) + explain.DescribeCauses(explain.Grouped(all), 5),
+		"explain": explain.DescribeRollout(plan.Rollout, all) + explain.DescribeCauses(explain.Grouped(all), 5) + explain.DescribeRemarkGroups(explain.Remarks(plan), 5),
 	}
 }
 
@@ -81,9 +77,11 @@ func TestTextDoesNotGrowWithNodes(t *testing.T) {
 					lines++
 				}
 				assert.LessOrEqual(t, strings.Count(text, "\n"), lines, "lines of %s:\n%.900s", format, text)
+				first, _, _ := strings.Cut(text, "\n")
+				assert.LessOrEqual(t, len(first), 80, "the first line of %s: %s", format, first)
 				assert.LessOrEqual(t, len(text), len(few[format])+longerNumbers, "bytes of %s", format)
 			}
-			assert.LessOrEqual(t, strings.Count(many["explain"], "  cause: "), 1)
+			assert.LessOrEqual(t, strings.Count(many["explain"], "  evidence on "), 1)
 		})
 	}
 }
@@ -129,15 +127,15 @@ func TestDifferentFaultsStayApart(t *testing.T) {
 // TestGroupsNameTheirExample checks that no text gives the details of one node as those of all.
 func TestGroupsNameTheirExample(t *testing.T) {
 	got := fault{steps: []step{heldBy("DaemonSet", "gauge", "gauge-{random}", 7410), refusedFor(noPorts)}}.texts(t, 5)
-	assert.Regexp(t, `affected: 5 nodes .*; the evidence is from n0004\n.*7410/TCP .* of the DaemonSet gauge`, got["status"])
+	assert.Regexp(t, `on 5 nodes .* for up to 64m\n.* on node n0004: .*\n.*7410/TCP .* of the DaemonSet gauge`, got["status"])
 	assert.Contains(t, got["summary"], "on n0004 for 64m:")
-	assert.Regexp(t, `on 5 nodes .* for up to 64m\n.* on node n0000`, got["explain"])
+	assert.Regexp(t, `(?s)^5 nodes: .* for up to 64m\n.*evidence on n0000: `, got["explain"])
 
 	got = fault{steps: []step{varied(tainted, "host={node}:NoSchedule")}}.texts(t, 5)
 	assert.Contains(t, got["explain"], "because on n0000, for example, taint host=n0000:NoSchedule")
 
 	got = fault{steps: []step{pending, withoutNode}}.texts(t, 5)
-	assert.Contains(t, got["status"], "affected: 5 pods")
+	assert.Contains(t, got["status"], "Unscheduled on 5 pods")
 }
 
 func groupSizes(t *testing.T, groups ...group) (sizes []int) {
@@ -184,7 +182,7 @@ func TestManyVariants(t *testing.T) {
 		assert.Len(t, groupSizes(t, nodes(6, steps...)), 6, name)
 	}
 	for format, text := range of("", waitsWith("CreateContainerError", "pid {n}")).texts(t, 5) {
-		assert.Regexp(t, `the evidence is from n000.* other numbers|on n000\d for`, text, format)
+		assert.Regexp(t, `on (node )?n000\d: .*\n +other nodes have other numbers|on n000\d for`, text, format)
 	}
 }
 
@@ -202,5 +200,5 @@ func TestNoMessageMakesTheTextGrow(t *testing.T) {
 		assert.Contains(t, got["summary"], want)
 	}
 	all := explain.DescribeCauses(explain.Grouped(explain.Nodes(s, plantest.Compute(t, s))), -1)
-	assert.Equal(t, 22, strings.Count(all, "  cause: "))
+	assert.Equal(t, 22, strings.Count(all, "\n  CrashLoop "))
 }

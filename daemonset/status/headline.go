@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/internal/advice"
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
@@ -21,7 +22,7 @@ func (p Problem) Label() string {
 	return string(p.Cause) + " (" + p.Reason + ")"
 }
 
-// summarize sets the message, the main cause and the headline.
+// summarize sets the message, the main cause, the headline and the notes.
 func (e *evaluation) summarize() {
 	r := &e.report
 	r.Message = e.message(e.causes())
@@ -29,25 +30,75 @@ func (e *evaluation) summarize() {
 	causes, apart := e.mainCauses()
 	pulling := slices.IndexFunc(r.Problems, func(p Problem) bool { return p.Cause == Pulling })
 	switch {
-	case causes != "" && r.Phase != Complete && r.Phase != Terminating:
-		r.MainCause = causes
+	case causes[0] != "" && r.Phase != Complete && r.Phase != Terminating:
+		r.MainCause, r.shortCause = causes[0], r.firstThatFits(causes)
 		if r.Phase == Stalled {
 			r.Headline = e.message(e.stalledNotes())
 		}
 		r.Headline = r.MainCause + apart + "; " + r.Headline
-	case e.churns:
-		r.MainCause = string(Churn)
-	case e.plan.Reason != "":
-		r.MainCause = string(e.plan.Reason)
-	case e.hasNoEligibleNode():
-		r.MainCause = string(daemonset.NoEligibleNodes)
+	case e.wholeCause() != "":
+		r.MainCause = e.wholeCause()
 	case pulling >= 0 && r.Phase == Waiting: // the other nodes wait for this one
 		r.MainCause = string(Pulling) + " on node " + r.Problems[pulling].Node
+		r.shortCause = r.firstThatFits([]string{r.MainCause, string(Pulling)})
 		r.Headline = r.MainCause + "; " + r.Headline
-	case r.Phase != Progressing && len(r.Waits) > 0:
-		r.MainCause = string(r.Waits[0].Reason) + " on " + plain.Count(r.Waits[0].Nodes, "node")
+	default:
+		r.MainCause = e.normalCause()
 	}
+	r.Notes = e.notes()
 }
+
+// firstThatFits returns the first of the texts for a cause with which the first line fits a terminal, or else the last.
+func (r *Report) firstThatFits(causes []string) string {
+	for _, cause := range causes {
+		if plain.Fits(r.title(cause)) {
+			return cause
+		}
+	}
+	return causes[len(causes)-1]
+}
+
+// wholeCause returns the cause that concerns the DaemonSet as a whole; usually empty.
+func (e *evaluation) wholeCause() string {
+	switch {
+	case e.churns:
+		return string(Churn)
+	case e.plan.Reason != "":
+		return string(e.plan.Reason)
+	case e.hasNoEligibleNode():
+		return string(daemonset.NoEligibleNodes)
+	}
+	return ""
+}
+
+// normalCause returns the main cause of a DaemonSet without a fault.
+func (e *evaluation) normalCause() string {
+	r := &e.report
+	switch {
+	case r.Phase == Complete:
+		return ""
+	case len(e.losing) > 0:
+		return e.lossText()
+	case r.Phase == Progressing:
+		return ""
+	case len(r.Waits) > 0:
+		return r.Waits[max(0, slices.IndexFunc(r.Waits, Wait.isOwn))].cause()
+	}
+	if nodes := inspect.CountFunc(e.plan.Nodes, inspect.WaitsForOldPod); nodes > 0 {
+		return plain.Count(nodes, "old pod") + " terminating"
+	}
+	return ""
+}
+
+// isOwn reports whether the nodes wait for something else than other nodes, whose reason says more.
+func (w Wait) isOwn() bool {
+	return !slices.Contains([]daemonset.Reason{
+		daemonset.BudgetExhausted, daemonset.AvailabilityShort, daemonset.OtherPodsFirst, daemonset.CanaryIncomplete, daemonset.LowerRanksFirst,
+		daemonset.TooManyUnavailable, daemonset.GroupLimitReached,
+	}, w.Reason)
+}
+
+func (w Wait) cause() string { return string(w.Reason) + " on " + plain.Count(w.Nodes, "node") }
 
 // hasNoEligibleNode is also true for a complete DaemonSet in a cluster without nodes.
 func (e *evaluation) hasNoEligibleNode() bool {
@@ -68,7 +119,7 @@ func (e *evaluation) rolloutCause() string {
 	switch r := e.plan.Rollout; {
 	case r == nil:
 	case inspect.IsBaking(r):
-		return "baking until " + plain.Time(r.BakingUntil)
+		return advice.BakingUntil + plain.Time(r.BakingUntil)
 	case r.Stalled, r.Phase == rollout.AwaitingApproval, r.Phase == rollout.AwaitingAnalysis,
 		r.Reason == steer.ProgramDecides && e.report.Phase == Waiting && r.Phase != rollout.Updating: // the reasons of the nodes cannot show it
 		return string(r.Phase)
@@ -77,8 +128,8 @@ func (e *evaluation) rolloutCause() string {
 }
 
 // mainCauses returns the phase of the rollout, and the fault that most nodes have. Overdue faults take precedence, and then those on
-// eligible nodes. The second result continues the text with what sets these nodes apart; it is empty if that is unknown.
-func (e *evaluation) mainCauses() (text, apart string) {
+// eligible nodes. Shorter forms follow the first text. The second result says what sets these nodes apart; it is empty if that is unknown.
+func (e *evaluation) mainCauses() (texts []string, apart string) {
 	faults := slices.DeleteFunc(slices.Clone(e.report.Problems), func(p Problem) bool {
 		return p.Next == "" || p.Node == "" || p.Cause == Churn || e.resolves(p)
 	})
@@ -86,9 +137,11 @@ func (e *evaluation) mainCauses() (text, apart string) {
 	faults = prefer(faults, e.onEligibleNode)
 	if len(faults) == 0 {
 		if r := e.plan.Rollout; r != nil && len(r.NeedHelp) > 0 {
-			return e.afterPhase("", "the rollout waits for the repair of "+plain.Nodes(r.NeedHelp, 1)), ""
+			repair := "the rollout waits for the repair of "
+			count := repair + plain.Nodes(r.NeedHelp, 0)
+			return []string{e.afterPhase("", repair+plain.Nodes(r.NeedHelp, 1)), e.afterPhase("", count), cmp.Or(e.rolloutCause(), count)}, ""
 		}
-		return e.rolloutCause(), ""
+		return []string{e.rolloutCause()}, ""
 	}
 	most := largestFirst(inspect.GroupBy(faults, (*Problem).Label))[0]
 	for i := range most {
@@ -96,11 +149,13 @@ func (e *evaluation) mainCauses() (text, apart string) {
 			apart = "; " + d.text
 		}
 	}
-	where := "node " + most[0].Node
-	if nodes := nodesOf(most); len(nodes) > 1 {
-		where = plain.Count(len(nodes), "node")
+	first, nodes := most[0], nodesOf(most)
+	e.report.mainLabel = first.Label()
+	count := " on " + plain.Count(len(nodes), "node")
+	if len(nodes) == 1 {
+		texts = append(texts, e.afterPhase(first.Cause, first.Label()+" on node "+first.Node))
 	}
-	return e.afterPhase(most[0].Cause, most[0].Label()+" on "+where), apart
+	return append(texts, e.afterPhase(first.Cause, first.Label()+count), e.afterPhase(first.Cause, string(first.Cause)+count), string(first.Cause)+count), apart
 }
 
 // resolves reports whether the plan replaces or removes the pod now, and nothing suggests that the problem returns.
@@ -116,20 +171,11 @@ func (e *evaluation) onEligibleNode(p Problem) bool {
 
 // stalledNotes returns what the main cause and the counts hide. Without it, a stalled DaemonSet can look complete.
 func (e *evaluation) stalledNotes() []string {
-	var notes []string
-	uncounted, labels := map[string]bool{}, map[string]bool{}
+	notes, labels := []string{cmp.Or(e.uncountedNote(), e.exclusions())}, map[string]bool{}
 	for _, p := range e.report.Problems {
 		if p.Next != "" {
 			labels[p.Label()] = true
 		}
-		if p.Node != "" && !e.onEligibleNode(p) {
-			uncounted[p.Node] = true
-		}
-	}
-	if len(uncounted) > 0 {
-		notes = append(notes, "these numbers omit "+plain.Count(len(uncounted), "ineligible node")+" with a problem")
-	} else if text := e.exclusions(); text != "" {
-		notes = append(notes, text)
 	}
 	if len(labels) > 1 {
 		notes = append(notes, plain.Count(len(labels)-1, "other cause"))
@@ -155,11 +201,16 @@ func (e *evaluation) exclusions() string {
 	if e.report.Counts.Desired > 0 || e.plan.Reason != "" {
 		return ""
 	}
+	return mainFindings(e.plan.Nodes)
+}
+
+// mainFindings returns the three findings that most of the nodes have.
+func mainFindings(nodes []daemonset.NodeReport) string {
 	var findings []placement.Finding
-	for i := range e.plan.Nodes {
-		findings = append(findings, e.plan.Nodes[i].Placement.Findings...)
+	for i := range nodes {
+		findings = append(findings, nodes[i].Placement.Findings...)
 	}
-	groups := largestFirst(inspect.GroupBy(findings, func(f *placement.Finding) string { return f.Field + " " + f.Taint.ToString() }))
+	groups := largestFirst(inspect.GroupBy(findings, func(f *placement.Finding) string { return f.Field + " " + f.Taint.Key + " " + string(f.Taint.Effect) }))
 	var texts []string
 	for _, g := range groups[:min(len(groups), 3)] {
 		detail := plain.Clip(g[0].Detail)

@@ -78,6 +78,8 @@ func (e *evaluation) isNormal(p *Problem) bool {
 func (e *evaluation) specialAdvice(p *Problem, show commands) string { //nolint:cyclop // one list of rules
 	text := strings.ToLower(p.Text + p.Evidence)
 	switch {
+	case p.Cause == NodeDown:
+		return inspect.OutageAdvice(e.Nodes[p.Node]) + " See the node: " + show.node
 	case p.Cause == CrashLoop && p.Reason == "Unhealthy":
 		return "Check the probe and its time limits, and read the log: " + show.previous
 	case p.Cause == CrashLoop && p.Reason == "" && e.succeeds[p.Pod]:
@@ -93,16 +95,23 @@ func (e *evaluation) specialAdvice(p *Problem, show commands) string { //nolint:
 	case strings.Contains(text, "persistentvolume"):
 		return reasonAdvice("FailedMount", show)
 	case strings.Contains(text, "free ports"):
-		return "Use another host port, or ask the owner of the pod that holds it. With maxSurge, the outdated pod can hold it. See the node: " + show.node
+		return "Use another host port, or ask the owner of the pod that holds it." + e.surgeHint(p) + " See the node: " + show.node
 	case strings.Contains(text, "affinity rules"), strings.Contains(text, "topology spread"):
 		return "Relax the pod affinity or the topology spread, because the pod cannot move to another node."
 	}
 	return ""
 }
 
+// surgeHint is for a taken host port whose holder is unknown, as with trimmed pods.
+func (e *evaluation) surgeHint(p *Problem) string {
+	if report, _ := e.plan.Node(p.Node); e.surges && len(report.Pods) > 1 {
+		return " If the old pod on the node holds it, use maxUnavailable instead of maxSurge."
+	}
+	return ""
+}
+
 func causeAdvice(cause Cause, show commands) string {
 	return map[Cause]string{
-		NodeDown:         "Repair the node, unless it is in maintenance. Delete it only if its machine is gone, because an unreachable node can still run its pods. See its conditions: " + show.node,
 		StillTerminating: "Check the kubelet and the container runtime of the node. See the events: " + show.pod,
 		Failing:          "Correct the pod template or the node, so that the next pod does not fail. See the node: " + show.node,
 		Unscheduled:      "Request less if the pod needs less, or ask the owners of other pods to make room. A higher priority helps too, but evicts those pods. See the node: " + show.node,

@@ -58,7 +58,7 @@ func TestKindOfNode(t *testing.T) {
 		{"node of the cluster autoscaler", []group{nodes(1, stuck, down, tainted("ToBeDeletedByClusterAutoscaler=1:NoSchedule"))}, removed, repair},
 		{"ready node of Karpenter", []group{nodes(1, refusedFor("Insufficient cpu"), tainted("karpenter.sh/disrupted:NoSchedule")), nodes(2)}, removed, "priority"},
 		{"only a candidate", []group{nodes(1, stuck, down, tainted("karpenter.sh/disrupted:PreferNoSchedule"))}, repair + ".*only if its machine is gone", removed},
-		{"cordoned node", []group{nodes(1, stuck, down, tainted("node.kubernetes.io/unschedulable:NoSchedule"))}, "unless it is in maintenance", removed},
+		{"cordoned node", []group{nodes(1, stuck, down, tainted("node.kubernetes.io/unschedulable:NoSchedule"))}, "The node is cordoned.*only if its machine is gone", removed + "|unless"},
 		{"bad image on a deleted node", []group{nodes(1, waits("ImagePullBackOff"), deleting)}, "Check the image name", removed},
 
 		{"virtual node updates first", []group{nodes(1, pending, virtual), nodes(2, oldRevision)}, `virtual-kubelet.io/provider=x(?s).*` + exclude, "Read the events"},
@@ -88,7 +88,7 @@ func TestWhoDeletes(t *testing.T) {
 	}
 	inventory, driver := metav1.OwnerReference{APIVersion: "example.com/v1", Kind: "Bundle", Name: "all"}, metav1.OwnerReference{Kind: "Driver", Name: "gpus", Controller: ptr.To(true)}
 	checkAnswers(t, "on-delete.txt", []answer{
-		{"controller", owners(inventory, driver), "^WaitingForDelete.*Driver gpus owns this DaemonSet", "must delete"},
+		{"controller", owners(inventory, driver), "(?s)^WaitingForDelete.*Driver gpus owns this DaemonSet", "must delete"},
 		{"other owner", owners(inventory), "Bundle all owns this DaemonSet", "must delete"},
 		{"anchor for garbage collection", owners(metav1.OwnerReference{APIVersion: "v1", Kind: "ConfigMap"}), "must delete", "operator"},
 		{"only a label", managedBy("gpu-operator"), "gpu-operator owns this DaemonSet", "must delete"},
@@ -208,10 +208,10 @@ func TestEqualFaults(t *testing.T) {
 		{
 			"one fault",
 			[]group{nodes(30, says("NODE denies POD: tcp 10.0.0.N:443 [fd00::N]:80 kube-api-access-xN")), nodes(1, outOfMemory)},
-			`\(for 60m\).*\n +affected: 30 nodes \(n0000, .* and 25 more\)(?s).*OOMKilled`, "(?s)denies.*denies",
+			`on 30 nodes \(n0000, .* and 25 more\) for 60m(?s).*OOMKilled`, "(?s)denies.*denies",
 		},
-		{"two errors", []group{nodes(2, says("status 401")), nodes(1, says("status 404"))}, "(?s)401.*affected: 2 nodes.*404", "affected: 3"},
-		{"many variants", []group{nodes(12, says("error N")), nodes(1, outOfMemory)}, "(?s)OOMKilled.*and 3 more problems", "affected"},
+		{"two errors", []group{nodes(2, says("status 401")), nodes(1, says("status 404"))}, `(?s)on 2 nodes \(.*401.*on node n0002.*404`, `3 nodes \(`},
+		{"many variants", []group{nodes(12, says("error N")), nodes(1, outOfMemory)}, "(?s)OOMKilled.*and 3 more problems", `nodes \(`},
 	})
 	r, err := status.FromSnapshot(cluster(t, nodes(30, says("denied"))), status.Options{})
 	require.NoError(t, err)

@@ -96,6 +96,7 @@ func (e *evaluation) addPodsWithoutNode() {
 // addProblem adds a problem with its deadline. Until the deadline, the pod can recover without help.
 func (e *evaluation) addProblem(p Problem) Problem {
 	p = e.withDeadline(p)
+	e.dateOutage(&p)
 	e.progresses = e.progresses || !p.Overdue
 	e.report.Problems = append(e.report.Problems, p)
 	return p

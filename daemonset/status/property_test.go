@@ -49,6 +49,9 @@ func TestPhases(t *testing.T) {
 		case status.Terminating:
 			assert.Equal(t, daemonset.SetDeleting, plan.Reason)
 		}
+		if r.Phase == status.Waiting || r.Phase == status.Stalled {
+			assert.NotEmpty(t, r.MainCause, "the first line must say why: %s", r.Message)
+		}
 		checkProblems(t, c.Snapshot.Now, r)
 		checkConditions(t, r)
 	})

@@ -42,12 +42,15 @@ type Report struct {
 	Until        time.Time     `json:"until,omitzero"` // when the next change happens by itself; zero if it does not
 	Counts       Counts        `json:"counts"`
 	// MainCause says in a few words what the DaemonSet waits for, such as "CrashLoop (OOMKilled) on 2 nodes". It is for people,
-	// and fits into a table. It is empty if the DaemonSet is complete or progresses without a fault, unless no node is eligible.
-	// For a complete DaemonSet, it can also be Churn.
+	// and fits into a table. It is empty if the DaemonSet is complete or progresses without a fault, unless no node is eligible,
+	// or nodes lose their pods. For a complete DaemonSet, it can also be Churn.
 	MainCause string `json:"mainCause,omitempty"`
 	// Headline is like Message, but begins with the main fault, if there is one.
 	Headline string `json:"headline,omitempty"`
+	// Notes are the facts for people that no other field shows, such as "deleting 2 pods".
+	Notes []string `json:"notes,omitempty"`
 	// Rollout is the rollout status of the plan. It is nil without a rollout policy. For a verdict, its message names the plugin.
+	// A node that loses its pod is not among those that are left out.
 	Rollout *daemonset.Rollout `json:"rollout,omitempty"`
 
 	Generation         int64     `json:"generation"`
@@ -59,6 +62,8 @@ type Report struct {
 	CompletedRollout string `json:"-"`
 
 	maxUnavailable int
+	shortCause     string // MainCause, as far as it fits the first line; empty if it is always short
+	mainLabel      string // of the problems that MainCause names
 }
 
 // Wait is a reason for which nodes wait.
@@ -66,6 +71,7 @@ type Wait struct {
 	Reason daemonset.Reason `json:"reason"`
 	Nodes  int              `json:"nodes"`          // number of nodes
 	Until  time.Time        `json:"until,omitzero"` // when the first wait ends by itself; zero if none does
+	Next   string           `json:"next,omitempty"` // what the user can do; usually empty
 }
 
 // Cause says why a pod is a problem.
@@ -107,7 +113,7 @@ type Problem struct {
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:Format=date-time
-	Since time.Time `json:"since,omitzero"` // zero if the time is unknown
+	Since time.Time `json:"since,omitzero"` // zero if the time is unknown; for NodeDown, when the node went down
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:Format=date-time

@@ -101,9 +101,17 @@ func (e *evaluation) addPortHolders(p *Problem, pod *corev1.Pod) {
 		p.note("", fmt.Sprintf("the host port %d/%s", own.number, own.protocol)+usedByPod+holder.withOwner())
 		p.Next = "Give one of the two pods another host port, or keep one of them off the node. Change their owners, because a deleted pod returns."
 		if metav1.IsControlledBy(holder.pod, e.ds) {
-			p.Next = "An earlier pod of the DaemonSet holds the port. If maxSurge keeps that pod, use maxUnavailable instead."
+			p.Next = "An earlier pod of the DaemonSet holds the port. " + e.freesPort(holder.pod)
 		}
 	}
+}
+
+// freesPort says how another pod of the DaemonSet gives up its host port.
+func (e *evaluation) freesPort(holder *corev1.Pod) string {
+	if e.surges && holder.DeletionTimestamp == nil {
+		return "With maxSurge it stays until the new pod works, so use maxUnavailable instead."
+	}
+	return "The port is free when that pod has terminated."
 }
 
 // hostPort is a port that a pod has on its node. Package fit finds the same conflicts, but also adds up all requests.

@@ -9,15 +9,14 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset/steer"
 )
 
-// warnings returns the release that was given up, and the warnings of the plan that matter for an update.
+const invalidPolicy = "the rollout policy is invalid: "
+
+// givenUpText names the release that was given up; empty if there is none.
+func (e *evaluation) givenUpText() string { return cmp.Or(inspect.GivenUp(e.plan.Rollout), e.givenUp) }
+
+// warnings returns the warnings of the plan that matter for an update.
 func (e *evaluation) warnings() []string {
 	var texts []string
-	if e.churns {
-		texts = append(texts, churnText)
-	}
-	if text := cmp.Or(inspect.GivenUp(e.plan.Rollout), e.givenUp); text != "" {
-		texts = append(texts, text)
-	}
 	if e.plan.Rollout == nil && steer.FollowerOf(e.ds) == steer.ByNobody {
 		if _, note := steer.Assume(e.ds, e.options.Plan); note != "" {
 			texts = append(texts, "no program follows the rollout policy")
@@ -26,7 +25,7 @@ func (e *evaluation) warnings() []string {
 	for _, w := range e.plan.Warnings {
 		switch w.Reason {
 		case daemonset.InvalidPolicy:
-			texts = append(texts, "the rollout policy is invalid: "+plain.Clip(w.Detail))
+			texts = append(texts, invalidPolicy+plain.Clip(w.Detail))
 		case daemonset.InvalidOrder:
 			texts = append(texts, "an order is ignored: "+plain.Clip(w.Detail))
 		case daemonset.UnknownTemplateFields:

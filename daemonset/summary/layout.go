@@ -14,7 +14,7 @@ type Options struct {
 }
 
 const (
-	lineWidth  = 80
+	lineWidth  = plain.Columns
 	labelWidth = 10 // of the first column of a paragraph
 	gap        = "  "
 )

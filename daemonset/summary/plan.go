@@ -111,12 +111,13 @@ func otherChanges(plan daemonset.Plan) groups {
 // unchangedNodes returns the nodes that wait, those that keep their pod, and those that get none or are left out.
 func unchangedNodes(plan daemonset.Plan) groups {
 	changed := inspect.NewIndex(daemonset.Snapshot{}, plan).Changed
+	account := inspect.Account(&plan)
 	var waiting, kept, skipped groups
 	wait, keep, skip := cell{"wait", yellow}, cell{text: "keep"}, cell{"skip", faint}
 	for _, n := range plan.Nodes {
 		switch {
-		case plan.Rollout != nil && plan.Rollout.WhyLeftOut(n.Name) != "":
-			skipped.add(skip, "left out: "+string(plan.Rollout.WhyLeftOut(n.Name)), "node", n.Name)
+		case account != nil && account.WhyLeftOut(n.Name) != "":
+			skipped.add(skip, "left out: "+string(account.WhyLeftOut(n.Name)), "node", n.Name)
 		case changed[n.Name]:
 		case n.Exempt:
 			skipped.add(skip, "left out by the policy", "node", n.Name)

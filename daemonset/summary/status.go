@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 	"github.com/daemonplan/daemonplan/daemonset/status"
@@ -46,38 +45,58 @@ func phase(r status.Report) cell {
 	return cell{string(r.Phase), cmp.Or(colors[r.Phase], yellow)}
 }
 
-// Progress returns the name and phase of a DaemonSet, a bar, the stages, the left-out and failing nodes, and the next step.
+// Progress returns the name, phase and main cause of a DaemonSet, a bar, the failing, waiting and left-out nodes, and the next step.
 // It omits the time of the report, and gives durations in minutes, so a watch can skip a result that equals the last one.
 func Progress(r status.Report, o Options) string {
 	p := &page{Options: o}
-	p.line(cell{r.DaemonSetRef.Namespace + "/" + r.DaemonSetRef.Name, bold}, cell{text: gap}, phase(r),
-		cell{text: " (" + string(r.Activity) + ")"})
+	p.title(r)
 	p.bar(r.Counts)
-	if r.Rollout != nil {
-		p.paragraph(rolloutLabel(r.Rollout), stages(r.Rollout))
+	for _, note := range r.Notes {
+		p.paragraph(cell{text: "note"}, note)
 	}
-	p.paragraph(cell{"cause", yellow}, r.MainCause)
-	if r.Counts.Desired == 0 || r.Phase == status.WaitingForDelete || r.Phase != status.Complete && len(r.Waits) == 0 || r.ObservedGeneration < r.Generation {
-		p.paragraph(cell{text: "state"}, r.Message) // no other line explains these cases
-	}
+	faults := slices.DeleteFunc(slices.Clone(r.Problems), func(f status.Problem) bool { return f.Next == "" && !f.Overdue })
+	p.problems(faults, r.At)
 	for _, w := range r.Waits {
-		p.paragraph(cell{"wait", yellow}, string(w.Reason)+" on "+plain.Count(w.Nodes, "node")+plain.Until(w.Until))
+		text := string(w.Reason) + " on " + plain.Count(w.Nodes, "node") + plain.Until(w.Until)
+		isDiagnosed := inspect.HasProblem(w.Reason) && len(faults) == len(r.Problems)
+		if w.Next != "" || text != r.MainCause && !isDiagnosed && !inspect.RolloutExplains(r.Rollout, w.Reason) {
+			p.paragraph(cell{"wait", yellow}, text)
+			p.paragraph(cell{}, w.Next)
+		}
 	}
-	p.groups(leftOut(r))
-	p.problems(r.Problems, r.At)
 	if r.Rollout != nil {
-		p.paragraph(cell{"next", bold}, r.Rollout.Message)
+		p.rollout(r, faults)
 	}
 	return p.String()
 }
 
-func leftOut(r status.Report) (gs groups) {
-	if r.Rollout != nil {
-		for _, g := range r.Rollout.LeftOutBy {
-			gs = append(gs, group{cell{"left out", yellow}, string(g.Reason), "node", g.Nodes})
-		}
+// title writes the cause on the first line if it fits there.
+func (p *page) title(r status.Report) {
+	state := phase(r)
+	cells := []cell{{r.DaemonSetRef.Namespace + "/" + r.DaemonSetRef.Name, bold}, {text: gap}, state, {text: " (" + string(r.Activity) + ")"}}
+	withCause := append(slices.Clone(cells), cell{text: ": " + r.MainCause})
+	switch {
+	case r.MainCause == "", r.MainCause == state.text:
+		p.line(cells...)
+	case shownWidth(p.join(withCause)) <= lineWidth:
+		p.line(withCause...)
+	default:
+		p.line(cells...)
+		p.paragraph(cell{"cause", yellow}, r.MainCause)
 	}
-	return gs
+}
+
+func (p *page) rollout(r status.Report, faults []status.Problem) {
+	for _, g := range r.Rollout.LeftOutBy {
+		p.groups(groups{{cell{"left out", yellow}, string(g.Reason), "node", g.Nodes}})
+		p.paragraph(cell{}, inspect.WhyLeftOut(r.Rollout, g.Reason))
+	}
+	shown := inspect.Shown{Diagnosed: map[string]bool{}, Cause: r.MainCause}
+	for _, f := range faults {
+		shown.Diagnosed[f.Node] = f.Cause == status.NodeDown
+	}
+	p.paragraph(rolloutLabel(r.Rollout), inspect.Brief(r.Rollout, shown))
+	p.paragraph(cell{"next", bold}, r.Rollout.Next.String())
 }
 
 // cause returns the main cause. Without one, it names the release that was given up, or counts the nodes that are left out.
@@ -101,20 +120,8 @@ func (p *page) bar(c status.Counts) {
 		cell{text: fmt.Sprintf("] %s, %d updated, %d available", done, c.Updated, c.Available)})
 }
 
-func stages(r *daemonset.Rollout) string {
-	text := string(r.Phase)
-	if r.Stage > 0 && r.Incomplete > 0 {
-		text += fmt.Sprintf(" in stage %d of %d", r.Stage, r.Stages)
-		if r.Members > 0 {
-			text += fmt.Sprintf(", %d of %s complete", r.Baked, plain.Count(r.Members, "member"))
-		}
-	}
-	return text
-}
-
-// problems writes the nodes of each fault, and the diagnosis of the first one. Pods that start or stop normally are left out.
-func (p *page) problems(all []status.Problem, now time.Time) {
-	faults := slices.DeleteFunc(slices.Clone(all), func(f status.Problem) bool { return f.Next == "" && !f.Overdue })
+// problems writes the nodes of each fault, and the diagnosis of the first one.
+func (p *page) problems(faults []status.Problem, now time.Time) {
 	shown, others := inspect.Largest(status.Grouped(faults), (*status.Problem).Label)
 	for _, same := range shown {
 		p.groups(failing(same))

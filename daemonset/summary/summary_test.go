@@ -63,7 +63,8 @@ func stalled(text string, nodes int) status.Report {
 		Problems: []status.Problem{{Node: "starting", Cause: status.NotStarted}},
 		Rollout: &daemonset.Rollout{
 			Account: rollout.Account{Phase: "TooManyFailed", Stage: 1, Stages: 2, Members: 3, Baked: 1, Incomplete: 9},
-			Message: "To go back, run: kubectl rollout undo " + text,
+			Message: "It fails. To go back, run: kubectl rollout undo " + text,
+			Next:    daemonset.NextStep{Text: "To go back, run:", Command: "kubectl rollout undo " + text},
 		},
 	}
 	for i := range nodes {
@@ -98,23 +99,23 @@ total     10 nodes: 2 pods to create, 2 to delete, 4 later
 }
 
 func TestProgress(t *testing.T) {
-	assert.Equal(t, `demo/x  Stalled (RollingOut)
+	assert.Equal(t, `demo/x  Stalled (RollingOut): x
 nodes     [##------------------] 1 of 10 complete, 3 updated, 8 available
-rollout   TooManyFailed in stage 1 of 2, 1 of 3 members complete
-cause     x
-wait      CanaryIncomplete on 7 nodes until 2026-03-10T12:00:00Z
 failing   CrashLoop (OOMKilled)  2 nodes  x0, x1
           x
           exit 137
           Raise the limit.
+wait      CanaryIncomplete on 7 nodes until 2026-03-10T12:00:00Z
+rollout   TooManyFailed in stage 1 of 2, 1 of 3 members complete: It fails.
 next      To go back, run:
           kubectl rollout undo x
 `, summary.Progress(stalled("x", 2), summary.Options{}))
 	long := strings.Repeat("x", 90)
+	assert.Contains(t, summary.Progress(stalled(long[:40], 1), summary.Options{}), "\ncause     "+long[:40]+"\n", "a long cause has its own line")
 	assert.Contains(t, summary.Progress(stalled(long, 1), summary.Options{}), " kubectl rollout undo "+long+"\n")
-	assert.Contains(t, summary.Progress(status.Report{Message: "no node is eligible"}, summary.Options{}), "no node is eligible")
+	assert.Contains(t, summary.Progress(status.Report{Notes: []string{"no node is eligible"}}, summary.Options{}), "no node is eligible")
 	assert.Contains(t, summary.Progress(status.Report{Counts: status.Counts{Desired: 5000, Complete: 4999}}, summary.Options{}), "#-]")
-	assert.Contains(t, summary.Progress(status.Report{Phase: status.WaitingForDelete, Counts: status.Counts{Desired: 1}, Waits: []status.Wait{{Nodes: 1}}, Message: "a user must delete"}, summary.Options{}), "a user must delete")
+	assert.Contains(t, summary.Progress(status.Report{Phase: status.WaitingForDelete, Counts: status.Counts{Desired: 1}, Waits: []status.Wait{{Nodes: 1}}, Notes: []string{"a user must delete"}}, summary.Options{}), "a user must delete")
 }
 
 func TestTable(t *testing.T) {

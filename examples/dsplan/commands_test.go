@@ -153,7 +153,7 @@ func TestCommandUsage(t *testing.T) {
 		{"explain, invalid DaemonSet", `{"apiVersion":"apps/v1","kind":"DaemonSet","metadata":{"name":"a","namespace":"b"},"spec":{"selector":7}}`, []string{"explain", "-f", "-", "-o", "json"}, 1, `"nodes":[],"groups":[],"error":"standard input`, ""},
 		{"status, progressing", "", []string{"status", "-f", fleet}, 3, "Progressing (RollingOut)", ""},
 		{"status, stalled", "", []string{"status", "-f", "testdata/cases/I30-dead-node-consumes-maxunavailable.yaml"}, 4, "Stalled (RollingOut)", ""},
-		{"status, a longer deadline", "", []string{"status", "-f", "testdata/cases/I39-surge-host-port-deadlock.yaml", "-deadline", "3h"}, 3, "overdue at 2026-03-10T13:00:05Z", ""},
+		{"status, a longer deadline", "", []string{"status", "-f", "testdata/cases/I39-surge-host-port-deadlock.yaml", "-deadline", "3h"}, 3, "overdue in 61m", ""},
 		{"status, no nodes", complete, []string{"status", "-f", "-"}, 1, "error: the input has no Nodes", "dsplan: standard input: has no Nodes, so it does not show the state of a cluster\n"},
 		{"status, empty dump", "", []string{"status", "-f", "-"}, 1, "", "dsplan: standard input: has no DaemonSets\n"},
 		{"status, deadline without a unit", "", []string{"status", "-f", fleet, "-deadline", "5"}, 2, "", "want a duration such as 90s"},

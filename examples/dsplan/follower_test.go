@@ -35,7 +35,7 @@ func TestWhoFollowsThePolicy(t *testing.T) {
 		{"unknown", rolling("", "k3s"), nil, "assumed: the DaemonSet controller", "AwaitingApproval", "AwaitingApproval"},
 		{
 			"stored problem", rolling(condition+", {type: Stalled, status: 'True', reason: NotOnDelete, message: Set it.}", "steer"), nil,
-			"note: no program follows", "rollout: NotOnDelete: Set it.", "Complete after",
+			"note: no program follows", "(?s)NotOnDelete.*rollout: Set it.", "Complete after",
 		},
 		{"operator", ofOperator, nil, "note: the program .* has its own rollout policy", "Waiting.*ProgramDecides", "(?s)waiting +ProgramDecides.*next +The simulation needs the rollout policy"},
 		{"operator with -policy", ofOperator, policy, "", "AwaitingApproval", "AwaitingApproval"},

@@ -26,7 +26,8 @@ func runDumps(t *testing.T, pattern string) {
 			header := headerOf(t, file)
 			got := dsplan("", strings.Fields(strings.ReplaceAll(header["run"][0], "{}", file))[1:]...)
 			require.Empty(t, got.err)
-			require.Regexp(t, `(?m)^(node |\d+ nodes |outcome |  desired )`, got.out)
+			require.Regexp(t, `(?m)^(node |\d+ nodes|outcome )|\d+ of \d+ nodes? updated`, got.out)
+			assert.LessOrEqual(t, len(strings.Split(got.out, "\n")[1]), 80, "the line below the name must fit a terminal")
 			checkHeader(t, header, got.out)
 		})
 	}

@@ -27,25 +27,39 @@ func (s *Situation) nodesMessage() string {
 		return s.budgetMessage()
 	}
 	var text strings.Builder
-	var others []string
 	for _, g := range s.NeedHelpBy {
 		if format := s.helpFormat(g.Reason); format != "" {
 			fmt.Fprintf(&text, format, someNames(g.Nodes, mostNeedHelp))
-		} else {
-			others = append(others, g.Nodes...)
 		}
 	}
 	text.WriteString(s.cordonMessage())
+	others := s.brokenNodes()
 	if len(others) == 0 {
 		return text.String()
 	}
-	slices.Sort(others)
-	text.WriteString("These nodes are down, or their pod is missing, fails or has crashed recently: " + someNames(others, mostNeedHelp) +
-		". If the template is not the cause, repair those that are not being removed. ")
+	text.WriteString(brokenMessage(others) + " ")
 	if !s.KeepsStable { // a deleted pod can return with the stable template
-		text.WriteString("Delete a pod to retry only if its node is ready. ")
+		text.WriteString(retryIfReady + " ")
 	}
 	return text.String()
+}
+
+const retryIfReady = "Delete a pod to retry only if its node is ready."
+
+// brokenNodes returns the nodes that need help, and whose problem has no remedy of its own.
+func (s *Situation) brokenNodes() (nodes []string) {
+	for _, g := range s.NeedHelpBy {
+		if s.helpFormat(g.Reason) == "" {
+			nodes = append(nodes, g.Nodes...)
+		}
+	}
+	slices.Sort(nodes)
+	return nodes
+}
+
+func brokenMessage(nodes []string) string {
+	return "These nodes are down, or their pod is missing, fails or has crashed recently: " + someNames(nodes, mostNeedHelp) +
+		". If the template is not the cause, repair those that are not being removed."
 }
 
 // GoGatePrefix begins the label of a gate that is a Go function. Such a gate releases sick and tolerated nodes by itself.
@@ -140,7 +154,8 @@ func isTransient(g rollout.NodeGroup) bool {
 
 // leftOutMessage returns the sentence about nodes that stay left out, and that about nodes that only come and go.
 func (s *Situation) leftOutMessage() (lasting, transient string) {
-	if groups := slices.DeleteFunc(slices.Clone(s.LeftOutBy), isTransient); len(groups) > 0 {
+	staying := WithoutNodes(s.LeftOutBy, s.Losing)
+	if groups := slices.DeleteFunc(slices.Clone(staying), isTransient); len(groups) > 0 {
 		lasting = "Nodes that are left out: " + s.leftOutNames(groups) + "."
 	}
 	if groups := slices.DeleteFunc(slices.Clone(s.LeftOutBy), func(g rollout.NodeGroup) bool { return !isTransient(g) }); len(groups) > 0 {
@@ -149,19 +164,37 @@ func (s *Situation) leftOutMessage() (lasting, transient string) {
 	return lasting, transient
 }
 
-func (s *Situation) whyLeftOut(reason rollout.Reason) string {
+// WithoutNodes returns the groups without the sorted nodes, and without groups that are then empty. It does not modify the groups.
+func WithoutNodes(groups []rollout.NodeGroup, nodes []string) (rest []rollout.NodeGroup) {
+	if len(nodes) == 0 {
+		return groups
+	}
+	for _, g := range groups {
+		g.Nodes = slices.DeleteFunc(slices.Clone(g.Nodes), func(node string) bool {
+			_, found := slices.BinarySearch(nodes, node)
+			return found
+		})
+		if len(g.Nodes) > 0 {
+			rest = append(rest, g)
+		}
+	}
+	return rest
+}
+
+// WhyLeftOut explains a reason for which nodes are left out. It is empty if the word says enough.
+func WhyLeftOut(a *rollout.Account, reason rollout.Reason) string {
 	switch reason {
 	case rollout.Sick:
-		return "Sick: the daemon was broken there before the update, and still is"
+		return "the daemon was broken there before the update, and still is"
 	case rollout.Rejected:
-		return "Rejected: the pod has another release than the rejected one, so it stays"
+		return "the pod has another release than the rejected one, so it stays"
 	case rollout.Tolerated:
-		if s.Method.PrePull {
-			return "Tolerated: the daemon or its pull does not work there, within tolerateFailed"
+		if a.Method.PrePull {
+			return "the daemon or its pull does not work there, within tolerateFailed"
 		}
-		return "Tolerated: the daemon does not work there, within tolerateFailed"
+		return "the daemon does not work there, within tolerateFailed"
 	default:
-		return plain.Clip(string(reason))
+		return ""
 	}
 }
 
@@ -170,7 +203,7 @@ func (s *Situation) leftOutNames(groups []rollout.NodeGroup) string {
 	const mostGroups = 10 // a policy in Go can have a reason for each node
 	var parts []string
 	for _, g := range groups[:min(len(groups), mostGroups)] {
-		parts = append(parts, someNames(g.Nodes, mostLeftOut)+" ("+s.whyLeftOut(g.Reason)+")")
+		parts = append(parts, someNames(g.Nodes, mostLeftOut)+" ("+plain.Join(": ", plain.Clip(string(g.Reason)), WhyLeftOut(&s.Account, g.Reason))+")")
 	}
 	if len(groups) > mostGroups {
 		parts = append(parts, "and more")

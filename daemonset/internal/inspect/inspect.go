@@ -11,6 +11,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 	"github.com/daemonplan/daemonplan/internal/kube"
+	"github.com/daemonplan/daemonplan/rollout"
 )
 
 // Index contains the objects of a snapshot and the changes of its plan.
@@ -55,6 +56,17 @@ func IsOutdated(pod daemonset.PodReport) bool {
 
 // HasOutdated reports whether [IsOutdated] is true for a pod of the node.
 func HasOutdated(node daemonset.NodeReport) bool { return slices.ContainsFunc(node.Pods, IsOutdated) }
+
+// WaitsForOldPod reports whether an eligible node has an available updated pod, but the status still counts the terminating one before it.
+func WaitsForOldPod(node daemonset.NodeReport) bool {
+	if len(node.Pods) < 2 || !node.Placement.Decision.ShouldRun() {
+		return false
+	}
+	isNew := func(pod daemonset.PodReport) bool {
+		return pod.Updated && pod.State == daemonset.Live && pod.Health == rollout.Available
+	}
+	return !node.Pods[0].Updated && node.Pods[0].State == daemonset.Terminating && slices.ContainsFunc(node.Pods, isNew)
+}
 
 // Condition returns a condition of a pod. If the pod does not have it, the result is empty.
 func Condition(pod *corev1.Pod, kind corev1.PodConditionType) corev1.PodCondition {

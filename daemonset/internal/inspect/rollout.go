@@ -8,6 +8,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/advice"
+	"github.com/daemonplan/daemonplan/placement"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -61,4 +62,43 @@ func Template(ds *appsv1.DaemonSet, p *daemonset.Plan) *corev1.PodTemplateSpec {
 // IsTolerated reports whether tolerateFailed leaves out the node, whatever happens to its pods. The rollout can be nil.
 func IsTolerated(r *daemonset.Rollout, node string) bool {
 	return r != nil && slices.Contains([]rollout.Reason{rollout.Sick, rollout.Tolerated, rollout.NodeNew, rollout.NodeRemoved}, r.WhyLeftOut(node))
+}
+
+// LosingNodes returns the sorted nodes that must not run the pod, and whose pods are being deleted. The plan needs its node reports.
+func LosingNodes(p *daemonset.Plan) (nodes []string) {
+	for i := range p.Nodes {
+		if n := &p.Nodes[i]; n.Placement.Decision == placement.Exclude && len(n.Pods) > 0 && !keepsPod(p, n) {
+			nodes = append(nodes, n.Name)
+		}
+	}
+	return nodes
+}
+
+// keepsPod reports whether keepStable keeps a pod on an excluded node.
+func keepsPod(p *daemonset.Plan, n *daemonset.NodeReport) bool {
+	switch {
+	case p.Reason != "": // nothing is planned
+		return true
+	case p.Rollout == nil, p.Rollout.Steered:
+		return false
+	case n.Reason == daemonset.NodeUnsuitable, n.Reason == daemonset.BurstExceeded:
+		return false
+	}
+	return slices.ContainsFunc(n.Pods, func(pod daemonset.PodReport) bool { return pod.State != daemonset.Terminating })
+}
+
+// Account returns a copy of the rollout status for people; nil without one. It calls no node left out that loses its pod.
+func Account(p *daemonset.Plan) *daemonset.Rollout {
+	r := p.Rollout.DeepCopy()
+	if r == nil || len(r.LeftOut) == 0 {
+		return r
+	}
+	if losing := LosingNodes(p); len(losing) > 0 {
+		r.LeftOutBy = advice.WithoutNodes(r.LeftOutBy, losing)
+		r.LeftOut = slices.DeleteFunc(r.LeftOut, func(node string) bool {
+			_, found := slices.BinarySearch(losing, node)
+			return found
+		})
+	}
+	return r
 }

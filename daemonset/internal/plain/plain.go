@@ -4,11 +4,13 @@ package plain
 import (
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 	"unicode"
+	"unicode/utf8"
 
 	"k8s.io/apimachinery/pkg/util/duration"
 )
@@ -22,6 +24,32 @@ func (l *Lines) Add(level int, line string) {
 	l.WriteString(Printable(line))
 	l.WriteByte('\n')
 }
+
+// AddStep is like Add, but puts a command at the end of the text on a line of its own, so that users can copy it.
+func (l *Lines) AddStep(level int, text string) {
+	text, command := CutCommand(text)
+	l.Add(level, text)
+	if command != "" {
+		l.Add(level+1, command)
+	}
+}
+
+// lastCommand matches a command at the end of a text, and not one that a sentence only mentions.
+var lastCommand = regexp.MustCompile(`^(.*?:) (kubectl .*?[^.])$`)
+
+// CutCommand returns the text before the kubectl command with which it ends, and that command; empty if there is none.
+func CutCommand(text string) (before, command string) {
+	if found := lastCommand.FindStringSubmatch(text); found != nil {
+		return found[1], found[2]
+	}
+	return text, ""
+}
+
+// Fits reports whether a line fits a terminal.
+func Fits(line string) bool { return utf8.RuneCountInString(Printable(line)) <= Columns }
+
+// Columns is the width of the usual terminal.
+const Columns = 80
 
 // Printable escapes characters that could end a line or control a terminal. Names from an API server have no
 // such characters, but other texts can have them.
@@ -137,6 +165,32 @@ func For(since, now time.Time) string {
 	default:
 		return "for " + duration.HumanDuration(minutes)
 	}
+}
+
+// In says how soon a later time is, as in "in 9m". It rounds up to minutes.
+func In(later, now time.Time) string {
+	return "in" + strings.TrimPrefix(For(now, later.Add(time.Minute-time.Nanosecond)), "for")
+}
+
+// After returns the text after a separator, or nothing if the text is empty.
+func After(separator, text string) string {
+	if text == "" {
+		return ""
+	}
+	return separator + text
+}
+
+// ForUpTo is like [For], for several things. It gives the longest duration, and says so if they differ. Zero times do not count.
+func ForUpTo(since []time.Time, now time.Time) string {
+	known := slices.DeleteFunc(slices.Clone(since), time.Time.IsZero)
+	if len(known) == 0 {
+		return ""
+	}
+	longest := For(slices.MinFunc(known, time.Time.Compare), now)
+	if longest == For(slices.MaxFunc(known, time.Time.Compare), now) {
+		return longest
+	}
+	return strings.Replace(longest, "for ", "for up to ", 1)
 }
 
 // Until returns " until TIME", which continues the text about a wait. It is empty for the zero time.

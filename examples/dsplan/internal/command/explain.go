@@ -60,12 +60,14 @@ func (v *explainView) readNodes(file string) bool {
 }
 
 func (v *explainView) text(p planned) string {
-	nodes, rollout := v.explain(p), ""
-	if p.plan.Rollout != nil {
-		rollout = "rollout: " + p.plan.Rollout.String() + "\n"
-	}
+	nodes := v.explain(p)
+	rollout := explain.DescribeRollout(p.plan.Rollout, nodes)
 	if v.explainsAll() {
-		return rollout + explain.DescribeRemarkGroups(explain.Remarks(p.plan), v.maxNames) + explain.DescribeCauses(explain.Grouped(nodes), v.maxNames)
+		groups, remarks := explain.DescribeCauses(explain.Grouped(nodes), v.maxNames), explain.DescribeRemarkGroups(explain.Remarks(p.plan), v.maxNames)
+		if p.plan.Reason != "" { // the first remark says why nothing happens
+			return rollout + remarks + groups
+		}
+		return rollout + groups + remarks
 	}
 	return rollout + strings.Join(each(nodes, func(n explain.NodeExplanation) string {
 		return explain.DescribeCauses(explain.Grouped([]explain.NodeExplanation{n}), v.maxNames)

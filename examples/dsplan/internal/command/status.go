@@ -39,15 +39,7 @@ func runStatus(r *run, args []string) error {
 }
 
 func (v *statusView) text(p planned) string {
-	report := v.assess(p)
-	text := status.DescribeCauses(report, v.maxProblems)
-	if r := report.Rollout; r != nil && (report.Phase != status.Complete || len(r.LeftOut) > 0 || r.Undone != "") {
-		text += "  rollout: " + r.String() + "\n"
-		if report.Phase == status.Stalled && !r.Stalled && len(r.NeedHelp) == 0 {
-			text += "    The rollout policy counts no failure, but the DaemonSet cannot complete without help.\n"
-		}
-	}
-	return text
+	return status.DescribeCauses(v.assess(p), v.maxProblems)
 }
 
 func (v *statusView) assess(p planned) status.Report {

@@ -1,0 +1,70 @@
+package status
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
+	"github.com/daemonplan/daemonplan/rollout"
+)
+
+// adviseBudget says which budget lets the update continue, if only lost nodes use it up. Users often cannot repair those.
+// In any other case a higher budget is needless, or spreads a bad release.
+func (e *evaluation) adviseBudget() {
+	i := slices.IndexFunc(e.report.Waits, func(w Wait) bool { return w.Reason == daemonset.BudgetExhausted })
+	hasOtherFault := func(p Problem) bool { return p.Next != "" && p.Cause != NodeDown && p.Cause != NodeNotFound }
+	if i < 0 || slices.ContainsFunc(e.report.Problems, hasOtherFault) {
+		return
+	}
+	lost := e.lostNodes()
+	if lost == 0 {
+		return
+	}
+	enough := lost + inspect.CountFunc(e.report.Problems, func(p Problem) bool { return p.Cause == NodeNotFound }) + 1
+	if r := e.plan.Rollout; r != nil {
+		enough += r.Reserved
+	}
+	field, price := "maxUnavailable", "lack the daemon"
+	if e.surges {
+		field, price = "maxSurge", "run two pods"
+	}
+	e.report.Waits[i].Next = fmt.Sprintf("To continue without the nodes that are down, raise %s to %d. More nodes can then %s at once.", field, enough, price)
+}
+
+// lostNodes returns the number of nodes that use the budget, if all of them were lost before the update. Otherwise it returns zero.
+func (e *evaluation) lostNodes() (lost int) {
+	for i := range e.plan.Nodes {
+		switch n := &e.plan.Nodes[i]; {
+		case n.Exempt, !e.usesBudget(n):
+		case e.wasLostBeforeUpdate(n):
+			lost++
+		default:
+			return 0
+		}
+	}
+	return lost
+}
+
+// usesBudget can be true for a node that the update does not count, so that the advised budget is always enough.
+func (e *evaluation) usesBudget(n *daemonset.NodeReport) bool {
+	switch {
+	case e.Changed[n.Name], len(n.Pods) > 1:
+		return true
+	case len(n.Pods) == 0:
+		return n.Placement.Decision.ShouldRun()
+	}
+	return !e.surges && !isAvailable(n)
+}
+
+// wasLostBeforeUpdate reports whether a node has been down for a deadline, and since before the update created or deleted a pod there.
+func (e *evaluation) wasLostBeforeUpdate(n *daemonset.NodeReport) bool {
+	outage := rollout.Outage(e.Nodes[n.Name])
+	if outage == nil || e.isRecent(outage.LastTransitionTime.Time) || outage.LastTransitionTime.IsZero() {
+		return false
+	}
+	return !slices.ContainsFunc(n.Pods, func(r daemonset.PodReport) bool {
+		pod := rollout.Pod{Object: e.Pods[r.Ref], Updated: r.Updated, Terminating: r.State == daemonset.Terminating}
+		return pod.Object == nil || pod.ChangedBy(outage.LastTransitionTime.Time)
+	})
+}
