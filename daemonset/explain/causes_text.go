@@ -33,11 +33,11 @@ func DescribeRollout(r *daemonset.Rollout, nodes []NodeExplanation) string {
 	if r == nil {
 		return ""
 	}
-	shown, hasStep := inspect.Shown{Diagnosed: map[string]bool{}}, r.Next.Text != ""
+	shown, hasStep := inspect.Shown{}, r.Next.Text != ""
 	for i := range nodes {
 		hasStep = hasStep && nodes[i].Why.Next != r.Next.String()
-		for _, p := range faultsIn(nodes[i].Problems) {
-			shown.Diagnosed[p.Node] = p.Cause == status.NodeDown
+		for _, p := range nodes[i].Problems {
+			shown.Add(p.Node, p.Next, p.Cause == status.NodeDown)
 		}
 	}
 	var lines plain.Lines

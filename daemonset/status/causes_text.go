@@ -140,11 +140,9 @@ func addRollout(lines *plain.Lines, r *Report, names int) {
 	if r.Phase == Complete && account.Undone == "" && !account.Stalled {
 		return
 	}
-	shown := inspect.Shown{Diagnosed: map[string]bool{}, Cause: r.MainCause}
+	shown := inspect.Shown{Cause: r.MainCause}
 	for _, p := range r.Problems {
-		if p.Next != "" {
-			shown.Diagnosed[p.Node] = p.Cause == NodeDown
-		}
+		shown.Add(p.Node, p.Next, p.Cause == NodeDown)
 	}
 	if text := inspect.Brief(account, shown); text != "" {
 		lines.AddStep(1, "rollout: "+text)

@@ -137,9 +137,8 @@ func (e *evaluation) mainCauses() (texts []string, apart string) {
 	faults = prefer(faults, e.onEligibleNode)
 	if len(faults) == 0 {
 		if r := e.plan.Rollout; r != nil && len(r.NeedHelp) > 0 {
-			repair := "the rollout waits for the repair of "
-			count := repair + plain.Nodes(r.NeedHelp, 0)
-			return []string{e.afterPhase("", repair+plain.Nodes(r.NeedHelp, 1)), e.afterPhase("", count), cmp.Or(e.rolloutCause(), count)}, ""
+			repair, count := "the rollout waits for the repair of ", plain.Count(len(r.NeedHelp), "node")
+			return []string{e.afterPhase("", repair+plain.Nodes(r.NeedHelp, 1)), e.afterPhase("", "waiting for the repair of "+count), e.afterPhase("", count+" to repair")}, ""
 		}
 		return []string{e.rolloutCause()}, ""
 	}

@@ -87,13 +87,17 @@ func (p *page) title(r status.Report) {
 }
 
 func (p *page) rollout(r status.Report, faults []status.Problem) {
+	var leftOut groups
 	for _, g := range r.Rollout.LeftOutBy {
-		p.groups(groups{{cell{"left out", yellow}, string(g.Reason), "node", g.Nodes}})
-		p.paragraph(cell{}, inspect.WhyLeftOut(r.Rollout, g.Reason))
+		leftOut = append(leftOut, group{cell{"left out", yellow}, string(g.Reason), "node", g.Nodes})
 	}
-	shown := inspect.Shown{Diagnosed: map[string]bool{}, Cause: r.MainCause}
+	p.groups(leftOut)
+	for _, g := range r.Rollout.LeftOutBy {
+		p.paragraph(cell{}, plain.After(string(g.Reason)+": ", inspect.WhyLeftOut(r.Rollout, g.Reason)))
+	}
+	shown := inspect.Shown{Cause: r.MainCause}
 	for _, f := range faults {
-		shown.Diagnosed[f.Node] = f.Cause == status.NodeDown
+		shown.Add(f.Node, f.Next, f.Cause == status.NodeDown)
 	}
 	p.paragraph(rolloutLabel(r.Rollout), inspect.Brief(r.Rollout, shown))
 	p.paragraph(cell{"next", bold}, r.Rollout.Next.String())

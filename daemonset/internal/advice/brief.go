@@ -1,47 +1,110 @@
 package advice
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
+	"github.com/daemonplan/daemonplan/internal/pulls"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
 // BakingUntil begins the main cause during a bake.
 const BakingUntil = "baking until "
 
-// Shown describes what a text says besides the message of the rollout.
+// Shown describes what a text says besides the message of the rollout. The text must also list the nodes that are left out.
 type Shown struct {
-	Diagnosed map[string]bool // the nodes whose fault it shows; true if the node is down
-	Cause     string          // the main cause of the DaemonSet
+	Cause string // the main cause of the DaemonSet
+
+	faulty       []string // the nodes whose fault the text shows, with its next step
+	down         []string // those of them that are down
+	advisesPulls bool     // a next step contains pulls.Remedy
 }
 
-// Brief returns a message without what the rest of a text says more exactly. The text must list the nodes that are left out.
-// A stored message needs these sentences, because it stands alone.
+// Add adds the fault of a node, unless it has no next step.
+func (s *Shown) Add(node, next string, isDown bool) { //nolint:revive // a fact about the node
+	if next == "" {
+		return
+	}
+	s.faulty, s.advisesPulls = append(s.faulty, node), s.advisesPulls || strings.Contains(next, pulls.Remedy)
+	if isDown {
+		s.down = append(s.down, node)
+	}
+}
+
+// Brief returns a message without the sentences that the rest of a text says more exactly. A stored message needs them, because it
+// stands alone. Brief writes each sentence again to find it, so the words of other programs and releases stay.
 func Brief(a *rollout.Account, message string, shown Shown) string {
-	s := &Situation{Account: *a, Rules: &rollout.Rules{}}
-	replace := func(sentence, by string) {
-		if before, after, found := strings.Cut(message, sentence); found && sentence != "" {
-			message = strings.TrimSpace(before + strings.TrimSpace(by+after))
+	s, text := &Situation{Account: *a, Rules: &rollout.Rules{}}, draft(message)
+	lasting, transient := s.leftOutMessage()
+	text.remove(lasting, transient, patchesPods, surgesPods, replacesPods)
+	if strings.HasPrefix(shown.Cause, BakingUntil) {
+		text.remove(s.bakingMessage())
+	}
+	if shown.advisesPulls {
+		text.remove(pulls.Remedy)
+	}
+	for _, g := range a.NeedHelpBy {
+		isSymptom := slices.Contains([]rollout.Reason{rollout.PullFailed, rollout.StuckTerminating, rollout.PodNotCreated}, g.Reason)
+		if isSymptom && countIn(shown.faulty, g.Nodes) == len(g.Nodes) {
+			text.remove(strings.TrimSpace(fmt.Sprintf(s.helpFormat(g.Reason), someNames(g.Nodes, mostNeedHelp))))
 		}
 	}
-	lasting, transient := s.leftOutMessage()
-	replace(lasting, "")
-	replace(transient, "")
-	if strings.HasPrefix(shown.Cause, BakingUntil) {
-		replace(s.bakingMessage(), "")
+	if a.Method.PrePull {
+		text.removePulls(shown.faulty)
 	}
-	broken := s.brokenNodes()
-	isDiagnosed := func(node string) bool { _, ok := shown.Diagnosed[node]; return ok }
-	if len(broken) == 0 || len(slices.DeleteFunc(slices.Clone(broken), isDiagnosed)) > 0 {
-		return message
+	if broken := s.brokenNodes(); len(broken) > 0 && countIn(shown.faulty, broken) == len(broken) {
+		text.remove(brokenMessage(broken))
+		text.decideRetry(countIn(shown.down, broken), len(broken))
 	}
-	replace(brokenMessage(broken), "")
-	switch ready := slices.DeleteFunc(slices.Clone(broken), func(node string) bool { return shown.Diagnosed[node] }); len(ready) {
+	return string(text)
+}
+
+// countIn returns how many of the nodes the list contains.
+func countIn(list, nodes []string) (count int) {
+	sorted := slices.Sorted(slices.Values(list))
+	for _, node := range nodes {
+		if _, found := slices.BinarySearch(sorted, node); found {
+			count++
+		}
+	}
+	return count
+}
+
+// draft is a message that is being shortened.
+type draft string
+
+func (d *draft) replace(sentence, by string) {
+	if before, after, found := strings.Cut(string(*d), sentence); found && sentence != "" {
+		*d = draft(strings.TrimSpace(before + strings.TrimSpace(by+after)))
+	}
+}
+
+func (d *draft) remove(sentences ...string) {
+	for _, sentence := range sentences {
+		d.replace(sentence, "")
+	}
+}
+
+// removePulls removes the error of a pull on one of the nodes.
+func (d *draft) removePulls(nodes []string) {
+	for _, node := range nodes {
+		for _, state := range []rollout.PullState{rollout.PullMissing, rollout.PullRunning, rollout.PullFailing, rollout.PullRejected} {
+			start, end := Pull{Node: node, State: state}.frame()
+			_, rest, _ := strings.Cut(string(*d), start)
+			if details, _, found := strings.Cut(rest, end); found {
+				d.remove(start + details + end)
+			}
+		}
+	}
+}
+
+// decideRetry drops the condition of the advice to delete a pod, if all or none of the broken nodes are down.
+func (d *draft) decideRetry(down, broken int) {
+	switch down {
+	case broken:
+		d.remove(retryIfReady)
 	case 0:
-		replace(retryIfReady, "")
-	case len(broken):
-		replace(retryIfReady, "To retry a failed pod, delete it.")
+		d.replace(retryIfReady, "To retry a failed pod, delete it.")
 	}
-	return message
 }

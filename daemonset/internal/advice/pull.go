@@ -1,8 +1,6 @@
 package advice
 
 import (
-	"fmt"
-
 	"github.com/daemonplan/daemonplan/internal/pulls"
 	"github.com/daemonplan/daemonplan/rollout"
 )
@@ -19,13 +17,27 @@ func (p Pull) message() string {
 	if p.Node == "" {
 		return ""
 	}
+	start, end := p.frame()
+	switch p.State {
+	case rollout.PullFailing:
+		return start + p.Image + " (" + p.Cause + end
+	case rollout.PullRejected:
+		return start + p.Cause + end
+	default:
+		return start + end
+	}
+}
+
+// frame returns the words of the message before and after its details.
+func (p Pull) frame() (start, end string) {
 	node := someNames([]string{p.Node}, 1)
-	return map[rollout.PullState]string{
-		rollout.PullMissing:  "The pull pod for node " + node + " cannot be created. The events of the DaemonSet say why.",
-		rollout.PullRunning:  "The pull pod on node " + node + " has no result within the deadline. Its events say why.",
-		rollout.PullFailing:  fmt.Sprintf("Node %s cannot pull %s (%s), and tries again.", node, p.Image, p.Cause),
-		rollout.PullRejected: fmt.Sprintf("Node %s rejects its pull pod (%s), and gets a new one each minute.", node, p.Cause),
+	words := map[rollout.PullState][2]string{
+		rollout.PullMissing:  {"The pull pod for node " + node + " cannot be created.", " The events of the DaemonSet say why."},
+		rollout.PullRunning:  {"The pull pod on node " + node + " has no result within the deadline.", " Its events say why."},
+		rollout.PullFailing:  {"Node " + node + " cannot pull ", "), and tries again."},
+		rollout.PullRejected: {"Node " + node + " rejects its pull pod (", "), and gets a new one each minute."},
 	}[p.State]
+	return words[0], words[1]
 }
 
 // pullMessage returns the remedy in the phase PullFailed.
