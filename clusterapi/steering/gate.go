@@ -28,7 +28,9 @@ import (
 //
 // Each node for which a preparation has begun is released, also after a restart or an abort. That happens once its pod is
 // available, or at once in a hand-back. A node is also released without a working pod if the daemon was broken there before, or
-// if tolerateFailed covers it. A deleted node is not released. The nodes of a deleted DaemonSet keep the label
+// if tolerateFailed covers it. That happens after maxFailed.deadline, or after five minutes without one.
+//
+// A deleted node is not released. The nodes of a deleted DaemonSet keep the label
 // [steer.GateLabel] until it exists again, and so do the nodes of a program that no longer has a Gate. Before you remove either,
 // let Config.Select return false, and wait until the condition Steered is false.
 type Gate func(ctx context.Context, step GateStep) (done bool, err error)

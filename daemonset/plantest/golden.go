@@ -41,7 +41,8 @@ func must(t T, err error) {
 // Review the changes before you commit them, because a changed file is changed behaviour.
 //
 // Golden ignores the wording of the library's sentences: the notes of its events, and the details of its warnings and findings.
-// It ignores an error about a policy annotation only if [Snapshot] or [Load] has seen that annotation. Your own errors must match exactly.
+// The values in a finding or a rollback must still match, in their order: numbers, quoted text, resources and names.
+// Golden ignores an error about a policy annotation only if [Snapshot] or [Load] has seen that annotation. Your own errors must match exactly.
 //
 // Revision hashes depend on the version of k8s.io/api. A hash in the file also matches if one of v0.35 to v0.38 computes it
 // for the same template. Golden also writes a digest of each template, so that the file matches in later versions too.

@@ -38,6 +38,7 @@ type Player struct {
 // Play returns a Player that starts with a snapshot. If that has no pods, the first step installs the DaemonSet.
 //
 // Without Options.Policy, the policy is that of [Policy]. A DaemonSet with [OnDelete] and either kind of policy is steered.
+// With RollingUpdate, the controller of this library follows the policy, unless the snapshot shows that kube-controller-manager runs.
 func Play(t T, s daemonset.Snapshot, o daemonset.Options) *Player {
 	t.Helper()
 	if ds := s.Objects.DaemonSet; ds == nil {
@@ -114,7 +115,8 @@ func (p *Player) Approve() {
 	p.Do("approve", func(s daemonset.Snapshot) (control.Change, error) { return control.Approve(s, "") })
 }
 
-// Abort runs [control.Abort] as [Player.Do] does.
+// Abort runs [control.Abort] as [Player.Do] does. If an operator steers with its own policy, that only rejects the release.
+// The test must then apply a good manifest.
 func (p *Player) Abort() {
 	p.t.Helper()
 	p.Do("abort", control.Abort)
@@ -134,6 +136,7 @@ func (p *Player) Do(name string, command func(daemonset.Snapshot) (control.Chang
 }
 
 // Golden compares the text of all steps with a file, as [GoldenText] does. The text contains no revision hashes.
+// A node with the current template is Updated if its pod is available, and otherwise Starting. With another template, it is Outdated or Unready.
 // Golden ignores the wording of the library's sentences, such as a refusal of package control. Your own errors must match exactly.
 func (p *Player) Golden(file string) {
 	p.t.Helper()
