@@ -1,5 +1,5 @@
 // Package growth builds the clusters of benchmarks that ask how a cost grows. Its objects are like those of an informer: they
-// share no strings, and come in random order. BenchmarkGrowth has the ratios that docs/performance.md lists.
+// share no strings, and come in random order. The comments of the benchmarks explain their ratios.
 package growth
 
 import (
