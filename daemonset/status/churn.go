@@ -70,23 +70,49 @@ func (e *evaluation) deletedPods(p Problem, creates event, replaced int) (Proble
 	return p, widespread && replaced > newNodes && isFast(rounds, creates.last.Sub(creates.first))
 }
 
-// eviction matches the words in the name of a program, a reason or an action that show the removal of a pod.
-var eviction = regexp.MustCompile(`(?i)evict|desched|preempt|delet|kill|terminat|drain`)
+// These patterns cover the events of cluster-autoscaler, the descheduler, Karpenter, the VPA and Kubernetes itself.
+var (
+	// eviction matches the words in the name of a program, a reason or an action that show the removal of a pod.
+	eviction = regexp.MustCompile(`(?i)evict|desched|preempt|delet|kill|terminat|drain`)
+	// evictionMessage matches only the verb of a message, because the rest contains names.
+	evictionMessage = regexp.MustCompile(`(?i)^(deleting|evicting) (the )?pod\b| evicted`)
+	// failedReason ignores the middle of a reason, because the descheduler evicts with RemoveFailedPods.
+	failedReason  = regexp.MustCompile(`^Failed|(Failed|Failure|Error|Blocked|Skipped)$`)
+	failedMessage = regexp.MustCompile(`(?i)^(failed|cannot|could not|unable)\b`)
+)
 
-// evicts reports whether an event says that its pod is removed. The message counts for little, because it contains names.
+// isFailure reports whether an event says that its reporter could not act.
+func (v event) isFailure() bool {
+	return failedReason.MatchString(v.Reason) || failedMessage.MatchString(oneLine(v.Message))
+}
+
+// evicts reports whether an event says that its pod is removed.
 func (v event) evicts() bool {
-	if v.reporter() == "kubelet" || strings.HasPrefix(v.Message, "Stopping container ") { // it reports each end of a container, whoever caused it
+	switch message := oneLine(v.Message); {
+	case v.reporter() == "kubelet" || strings.HasPrefix(message, "Stopping container "): // it reports each end of a container, whoever caused it
 		return endsPod(v.Reason)
+	case v.isFailure() || strings.HasPrefix(message, "Cancelling "):
+		return false
+	default:
+		return eviction.MatchString(v.Reason+v.Action+v.reporter()) || evictionMessage.MatchString(message)
 	}
-	return !strings.HasPrefix(v.Reason, "Failed") && !strings.HasPrefix(v.Message, "Cancelling ") &&
-		(eviction.MatchString(v.Reason+v.Action+v.reporter()) || strings.Contains(v.Message, " evicted"))
+}
+
+// evictionOf returns the last eviction among the events of a pod, unless it has failed. cluster-autoscaler reports
+// ScaleDown before it tries, and then ScaleDownFailed.
+func evictionOf(events []event) (event, bool) {
+	v, ok := newest(events, event.evicts)
+	revokes := func(other event) bool {
+		return other.isFailure() && strings.Contains(other.Reason, v.Reason) && !other.last.Before(v.last)
+	}
+	return v, ok && !slices.ContainsFunc(events, revokes)
 }
 
 // evictions returns one event for each pod of the program that has removed the most pods.
 func (e *evaluation) evictions() []event {
 	var found []event
 	for _, pod := range slices.Sorted(maps.Keys(e.events.ofPod)) {
-		if v, ok := newest(e.events.ofPod[pod], event.evicts); ok && inspect.PrefixOf(pod) == inspect.PodPrefix(e.ds.Name) {
+		if v, ok := evictionOf(e.events.ofPod[pod]); ok && inspect.PrefixOf(pod) == inspect.PodPrefix(e.ds.Name) {
 			found = append(found, v)
 		}
 	}
