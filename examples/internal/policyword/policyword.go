@@ -32,6 +32,14 @@ func Read(name string, stdin io.Reader, limit int64) ([]byte, error) {
 	return io.ReadAll(io.LimitReader(file, limit))
 }
 
+// FileNote returns a message if Read takes a file, although the name is the word. Otherwise it is empty.
+func FileNote(name string) string {
+	if info, err := os.Stat(name); name != word || err != nil || info.IsDir() {
+		return ""
+	}
+	return "using the file ./production as the policy; for the built-in policy, run this in another directory"
+}
+
 // Note returns a line that ends with the fields that the word stands for. It is empty for any other policy.
 func Note(policy string) string {
 	var value string

@@ -21,6 +21,7 @@ func TestRead(t *testing.T) {
 		{name: "word", give: "production", want: "production"},
 		{name: "white space", give: " production\n", want: "production"},
 		{name: "file", give: "production", create: file, want: "paused: true"},
+		{name: "path of the file", give: "./production", create: file, want: "paused: true"},
 		{name: "directory", give: "production", create: directory, want: "production"},
 		{name: "link to a directory", give: "production", create: link("."), want: "production"},
 		{name: "broken link", give: "production", create: link("missing"), wantErr: "open production"},
@@ -43,6 +44,7 @@ func TestRead(t *testing.T) {
 			}
 			require.NoError(t, err)
 			require.Equal(t, tt.want, string(got))
+			require.Equal(t, tt.name == "file", policyword.FileNote(tt.give) != "")
 		})
 	}
 }

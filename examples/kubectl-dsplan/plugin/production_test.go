@@ -67,6 +67,10 @@ func TestProduction(t *testing.T) {
 	assert.Contains(t, run("status agent"), "upgrade it", "an older program refuses the word")
 
 	require.NoError(t, os.WriteFile("production", []byte("partition: 1"), 0o600))
-	assert.NotContains(t, run("steer agent --policy production --timeout=0"), "stands for")
+	for _, command := range []string{"steer agent --timeout=0", "plan agent", "explain agent", "simulate agent -o json"} {
+		out := run(command + " --policy production")
+		assert.NotContains(t, out, "stands for", command)
+		assert.Equal(t, 1, strings.Count(out, "using the file ./production"), out)
+	}
 	assert.Equal(t, "partition: 1", ds.Annotations[policy.Annotation])
 }

@@ -93,6 +93,9 @@ func (a *app) steerCommand() *cobra.Command {
 		if err != nil {
 			return err
 		}
+		if note := policyword.FileNote(file); note != "" {
+			w.warnf("%s", note)
+		}
 		err = w.change(ctx, args[0], func(s daemonset.Snapshot) (control.Change, error) {
 			c, err := control.Steer(s, text)
 			c.Warnings = append(c.Warnings, dump.PolicyTypos(s.Objects, string(text))...)

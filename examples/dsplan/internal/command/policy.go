@@ -51,6 +51,9 @@ func (r *run) readPolicy() error {
 	if err != nil {
 		return err
 	}
+	if note := policyword.FileNote(r.policyFile); note != "" {
+		r.warn(note)
+	}
 	if len(data) > maxPolicyFile {
 		return fmt.Errorf("is too large for a rollout policy: more than %d MiB", maxPolicyFile>>20)
 	}
