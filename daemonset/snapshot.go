@@ -6,6 +6,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	schedulingv1 "k8s.io/api/scheduling/v1"
 
 	"github.com/daemonplan/daemonplan/backoff"
 	"github.com/daemonplan/daemonplan/expectations"
@@ -48,6 +49,10 @@ type Objects struct {
 	OtherPods []*corev1.Pod `json:"others,omitempty"`
 	// Events are optional, and plans never read them. The packages status and explain find causes in them.
 	Events []*corev1.Event `json:"events,omitempty"`
+	// PriorityClasses are optional, and plans never read them. The packages simulate and diff find in them which pods a new pod
+	// preempts. If a name occurs twice, the first counts. A list with system-node-critical and system-cluster-critical counts as
+	// complete, so that the API server refuses a pod whose class is missing.
+	PriorityClasses []*schedulingv1.PriorityClass `json:"priorityClasses,omitempty"`
 	// StoredTemplate is spec.template of this generation of the DaemonSet, in the JSON of the API server. It shows the
 	// fields that the Go types lack; see UnknownTemplateFields. New revisions get its bytes, so that kube-controller-manager
 	// of the same cluster recognizes them. If it is nil, only the newest revision can show unknown fields.

@@ -26,11 +26,13 @@ type Shortage struct {
 	Cause string   `json:"cause"`           // with the missing amounts
 	Surge bool     `json:"surge,omitempty"` // the pod would fit without the old one, which maxSurge keeps
 	Pods  []string `json:"pods,omitempty"`  // the preempted pods, as namespace/name
+
+	Refused bool `json:"refused,omitempty"` // the API server refuses the pod; see Objects.PriorityClasses
 }
 
 // CheckFit checks resources, the pod limit, host ports, node pressure, the operating system and declared features.
 // It checks the new pods of the snapshot after a change. Devices that can come from a device class give a note.
-// It counts Objects.OtherPods. Without a DaemonSet, the result is empty. The error is that of [daemonset.Compute].
+// It reads Objects.OtherPods and Objects.PriorityClasses. Without a DaemonSet, the result is empty. The error is that of [daemonset.Compute].
 func CheckFit(after daemonset.Snapshot, o daemonset.Options) (Fit, error) {
 	s, err := newSide(after, o)
 	if err != nil || s.ds == nil {
@@ -105,6 +107,9 @@ func (s *side) readyPods(report *daemonset.NodeReport) []*corev1.Pod {
 func (f *Fit) check(pod *capacity.Pod, node *corev1.Node, beside []*corev1.Pod) {
 	f.Checked++
 	answer := pod.Check(node, beside...)
+	if answer.Refusal != "" {
+		f.Stuck = append(f.Stuck, Shortage{Node: node.Name, Cause: answer.Refusal, Refused: true})
+	}
 	if len(answer.Findings) == 0 {
 		return
 	}
@@ -130,6 +135,11 @@ func DescribeFit(f Fit, names int) string {
 	if len(f.Preemptions) > 0 {
 		lines.Add(0, "fit: the new pod preempts other pods on "+plain.Count(len(f.Preemptions), "node"))
 		addShortages(&lines, f.Preemptions, names)
+		var victims []string
+		for _, s := range f.Preemptions {
+			victims = append(victims, s.Pods...)
+		}
+		lines.Add(1, "preempts "+plain.Named(victims, "pod", names))
 	}
 	for _, note := range f.Notes {
 		lines.Add(0, "note: "+note)
@@ -151,6 +161,9 @@ func addShortages(lines *plain.Lines, shortages []Shortage, limit int) {
 }
 
 func (s *Shortage) text() string {
+	if s.Refused {
+		return "the API server refuses the pod, because " + s.Cause
+	}
 	if s.Surge {
 		return s.Cause + "; it fits without maxSurge"
 	}

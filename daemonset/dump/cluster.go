@@ -9,6 +9,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	schedulingv1 "k8s.io/api/scheduling/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset"
 )
@@ -35,6 +36,9 @@ type Cluster struct {
 	skipped    int      // files
 	unreadable []string // the skipped files with an error
 	unrelated  []string // the other skipped files that are named like a dump
+
+	classes      []*schedulingv1.PriorityClass
+	skippedClass bool // a PriorityClass is invalid
 }
 
 // DaemonSet is a DaemonSet of a Cluster with the objects that its plan needs.
@@ -83,7 +87,7 @@ func (c *Cluster) ObjectsOf(ds *appsv1.DaemonSet) daemonset.Objects {
 
 func (c *Cluster) objectsOf(ds *appsv1.DaemonSet, others []*corev1.Pod) daemonset.Objects {
 	return daemonset.Objects{
-		DaemonSet: ds, Nodes: slices.Clip(c.nodes), OtherPods: others,
+		DaemonSet: ds, Nodes: slices.Clip(c.nodes), OtherPods: others, PriorityClasses: priorityClasses(c),
 		Pods: slices.Clip(c.pods[ds.Namespace]), Revisions: slices.Clip(c.revisions[ds.Namespace]),
 	}
 }

@@ -11,6 +11,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	eventsv1 "k8s.io/api/events/v1"
+	schedulingv1 "k8s.io/api/scheduling/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	kjson "k8s.io/apimachinery/pkg/util/json"
 
@@ -38,6 +39,8 @@ func decodeObject(text []byte, h header) (object, error) {
 		obj.Data.Raw = bytes.ReplaceAll(obj.Data.Raw, []byte(`"creationTimestamp":"null"`), []byte(`"creationTimestamp":null`))
 	case *eventsv1.Event:
 		return CoreEvent(obj), nil
+	case *schedulingv1.PriorityClass:
+		return obj, checkClass(obj)
 	}
 	return obj, nil
 }
@@ -52,6 +55,8 @@ func newObject(h header) object {
 		return &corev1.Pod{}
 	case h.kind == revisionKind:
 		return &appsv1.ControllerRevision{}
+	case h.kind == classKind:
+		return &schedulingv1.PriorityClass{}
 	case h.group() == eventsv1.GroupName:
 		return &eventsv1.Event{}
 	}

@@ -7,6 +7,7 @@
 //
 //   - If an object occurs twice, the newer state counts. Two generations of a DaemonSet are an error, because their pods would mix.
 //   - An invalid object stops only the DaemonSets that need it. A broken or cut-off file with objects stops all of them.
+//   - PriorityClasses are optional. An invalid one is skipped with a note.
 //   - Unknown fields are ignored, except in a pod template; see [Cluster.DaemonSets].
 //   - Objects stay complete. To save memory with a large dump, set Cluster.Trim, and call [Cluster.ReadPaths] instead of [Load].
 //

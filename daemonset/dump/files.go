@@ -299,6 +299,8 @@ func (l *loader) readPlain(in input, headRole role) error {
 	role := neededFile
 	if !in.named {
 		role = in.roleOf(text)
+	} else if in.isClassFile() { // a shell pattern has found it
+		role = sideFile
 	}
 	if role == ignoredFile {
 		return l.skip(in)

@@ -14,7 +14,7 @@ import (
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
-const dumpCommand = "kubectl get daemonsets,nodes,pods,controllerrevisions,events -A -o yaml"
+const dumpCommand = "kubectl get daemonsets,nodes,pods,controllerrevisions,events,priorityclasses -A -o yaml"
 
 // Check compares DaemonSets of the Cluster with their stored status. The notes say what seems to be missing, and then what
 // is unknown. An error means that plans are wrong. Without pods, for example, they create new ones on all nodes.

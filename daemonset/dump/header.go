@@ -9,6 +9,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	eventsv1 "k8s.io/api/events/v1"
+	schedulingv1 "k8s.io/api/scheduling/v1"
 )
 
 // The kinds that plans need.
@@ -17,7 +18,8 @@ const (
 	nodeKind      = "Node"
 	podKind       = "Pod"
 	revisionKind  = "ControllerRevision"
-	eventKind     = "Event" // only for diagnoses
+	eventKind     = "Event"         // only for diagnoses
+	classKind     = "PriorityClass" // only for predictions
 	listKind      = "List"
 )
 
@@ -154,6 +156,8 @@ func groupOf(kind string) (group string, ok bool) {
 		return appsv1.GroupName, true
 	case nodeKind, podKind, eventKind:
 		return corev1.GroupName, true
+	case classKind:
+		return schedulingv1.GroupName, true
 	}
 	return "", false
 }

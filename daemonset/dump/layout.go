@@ -17,12 +17,12 @@ var (
 
 	// resourcePath matches the bundles that sort objects by resource. The group of the match is the resource.
 	resourcePath = regexp.MustCompile(`/(?:` + strings.Join([]string{
-		`cluster-resources/(custom-resources)/.+`,                                     // troubleshoot
-		`cluster-resources/([^/]+?)(?:/[^/]+)?\.json`,                                 // troubleshoot
-		`resources/(?:cluster|non-ns|ns/[^/]+)/(?:(?:core|apps)?_v1_)?([^/]+)\.json`,  // Sonobuoy
-		`yamls/(?:cluster|namespaced/[^/]+)/(?:(?:apps/)?v1/|kubernetes/)?(.+)\.yaml`, // support-bundle-kit
+		`cluster-resources/(custom-resources)/.+`,                                                          // troubleshoot
+		`cluster-resources/([^/]+?)(?:/[^/]+)?\.json`,                                                      // troubleshoot
+		`resources/(?:cluster|non-ns|ns/[^/]+)/(?:(?:core|apps|scheduling\.k8s\.io)?_v1_)?([^/]+)\.json`,   // Sonobuoy
+		`yamls/(?:cluster|namespaced/[^/]+)/(?:(?:apps/|scheduling\.k8s\.io/)?v1/|kubernetes/)?(.+)\.yaml`, // support-bundle-kit
 		`yamls/(longhorn)/[^/]+`,
-		`cluster-scoped-resources/(?:core/)?([^/]+)(?:/[^/]+){0,2}\.yaml`, // must-gather
+		`cluster-scoped-resources/(?:core/|scheduling\.k8s\.io/)?([^/]+)(?:/[^/]+){0,2}\.yaml`, // must-gather
 		`namespaces/[^/]+/(pods)/[^/]+/[^/]+\.yaml`,
 	}, "|") + `)$`)
 	resourceName = regexp.MustCompile(`(?i)/(?:(?:core|apps)_v1_)?(\w+)\.(?:ya?ml|json)$`)
@@ -41,7 +41,7 @@ var (
 // Patterns of YAML and JSON.
 var (
 	// anyKind also matches references to objects. In an object, the metadata follows the kind.
-	anyKind    = regexp.MustCompile(`kind["']?\s*:\s*["']?(DaemonSet|Node|Pod|ControllerRevision|Event)(List)?\b`)
+	anyKind    = regexp.MustCompile(`kind["']?\s*:\s*["']?(DaemonSet|Node|Pod|ControllerRevision|Event|PriorityClass)(List)?\b`)
 	objectKind = regexp.MustCompile(`kind["']?\s*:\s*["']?(DaemonSet|Node|Pod|ControllerRevision)(List)?["',\s]*` +
 		`(apiVersion["']?\s*:\s*["']?[\w/]+["',\s]*)?(metadata|items|spec|$)`)
 	typedHeader = regexp.MustCompile(`(?im)^(kind: *(DaemonSet|Node|Pod)|apiVersion: *apps/v1)\s`) // the other half can be missing
@@ -77,6 +77,7 @@ func impliedBy(path string) header {
 		"nodes":               {apiVersion: "v1", kind: nodeKind},
 		"pods":                {apiVersion: "v1", kind: podKind},
 		"events":              {apiVersion: "v1", kind: eventKind},
+		"priorityclasses":     {apiVersion: "scheduling.k8s.io/v1", kind: classKind},
 	}[resource]
 }
 
@@ -93,7 +94,7 @@ const (
 // isList reports whether the name of a file promises objects that plans need.
 func (in input) isList() bool {
 	kind := impliedBy(in.path).kind
-	return kind != "" && kind != eventKind
+	return kind != "" && kind != eventKind && kind != classKind
 }
 
 // roleByName returns the role of a file whose content cannot be read.
@@ -111,6 +112,8 @@ func (in input) roleByName() role {
 func (in input) mayHaveObjects(head []byte) bool {
 	head = yamltext.Normalize(bytes.Clone(head))
 	switch {
+	case in.isClassFile():
+		return !isBinary(head)
 	case in.named:
 		return !sideName.MatchString(in.path) && !unrelatedPath.MatchString(in.path) && !in.isOtherResource() || dumpStart.Match(head)
 	case dataName.MatchString(in.path) && (bytes.Contains(head, []byte("apiVersion")) || bytes.Contains(head, []byte("metadata"))):

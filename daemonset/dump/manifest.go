@@ -23,8 +23,8 @@ func (c *Cluster) IsManifest() bool {
 	return len(c.nodes) == 0 && !slices.ContainsFunc(c.invalid, func(e *objectError) bool { return e.Kind == nodeKind })
 }
 
-// Manifests returns the DaemonSets as manifests for the live cluster, and ignores all other kinds. Of their Objects, only
-// DaemonSet is set. If [Cluster.IsManifest] is true, they also have Manifest; pass that to diff.Merge.
+// Manifests returns the DaemonSets as manifests for the live cluster. Their Objects have only the DaemonSet, and the
+// PriorityClasses after an apply. If [Cluster.IsManifest] is true, they also have Manifest; pass that to diff.Merge.
 //
 // A manifest without a namespace gets the given one. If that is empty, it gets the namespace of the only live DaemonSet
 // with its name, and a note says so. DaemonSet.Err reports several such DaemonSets, and a patch. It also reports unknown
@@ -39,7 +39,7 @@ func (c *Cluster) Manifests(live *Cluster, namespace string) (manifests []Daemon
 			notes = append(notes, m.findNamespace(existing, namespace)...)
 		}
 		if m.Err == nil {
-			m.Objects = daemonset.Objects{DaemonSet: written.Objects.DaemonSet.DeepCopy()}
+			m.Objects = daemonset.Objects{DaemonSet: written.Objects.DaemonSet.DeepCopy(), PriorityClasses: priorityClasses(c, live)}
 			m.Objects.DaemonSet.Namespace = m.Namespace
 			m.Manifest = c.manifestText(e, m.Namespace)
 			m.Err = c.checkManifest(m.Objects.DaemonSet, e, live.entryOf(m))

@@ -50,14 +50,20 @@ func (d *decoder) value(p part) content {
 	if isNull(p.text) {
 		return content{}
 	}
-	switch h, err := readHeader(p.text, p.implied); {
+	var found content
+	h, err := readHeader(p.text, p.implied)
+	switch {
 	case err == nil:
-		return d.objectOrList(p, h)
+		found = d.objectOrList(p, h)
 	case p.place.Item != "": // an invalid item does not affect the others
-		return content{invalid: []*objectError{{Place: p.place, Err: err}}}
+		found.invalid = []*objectError{{Place: p.place, Err: err}}
 	default:
-		return content{err: err}
+		found.err = err
 	}
+	if h.isClass() || h.kind == "" && p.implied.isClass() {
+		found.skipClasses(p.place)
+	}
+	return found
 }
 
 func (d *decoder) objectOrList(p part, h header) content {
@@ -119,7 +125,8 @@ func (id identity) errorAt(place position, err error) *objectError {
 // namespace are in the default one. The namespace is empty if it is not a string.
 func readIdentity(h header) identity {
 	id := identity{kind: cmp.Or(h.meantKind(), h.kind)}
-	if id.kind != nodeKind {
+	isNamespaced := id.kind != nodeKind && id.kind != classKind
+	if isNamespaced {
 		id.namespace = metav1.NamespaceDefault
 	}
 	for name, value := range members(h.metadata) {
@@ -127,7 +134,7 @@ func readIdentity(h header) identity {
 		case "name":
 			id.name = stringOf(value)
 		case "namespace":
-			if id.kind != nodeKind && string(value) != `""` && !isNull(value) {
+			if isNamespaced && string(value) != `""` && !isNull(value) {
 				id.namespace = stringOf(value)
 			}
 		}

@@ -41,6 +41,8 @@ type content struct {
 	notes     []string
 	expansion int   // bytes that aliases added
 	err       error // if it is not nil, the other fields are incomplete
+
+	skippedClasses []*objectError // the first invalid PriorityClasses
 }
 
 // maxInvalid limits the invalid objects of a file, because an error takes more memory than the text that causes it.
@@ -49,6 +51,7 @@ const maxInvalid = 200_000
 func (c *content) add(more content) {
 	c.entries = append(c.entries, more.entries...)
 	c.invalid = append(c.invalid, more.invalid...)
+	c.skippedClasses = append(c.skippedClasses, more.skippedClasses[:min(len(more.skippedClasses), maxNotes-len(c.skippedClasses))]...)
 	c.notes = append(c.notes, more.notes...)
 	c.expansion += more.expansion
 	switch {

@@ -16,7 +16,7 @@ type deferredContent struct {
 
 // addOrDefer handles the result for a file that was found in a directory or an archive. It returns the errors that stop the input.
 func (l *loader) addOrDefer(in input, role role, found content) error {
-	fails := found.err != nil || len(found.invalid) > 0 && len(found.entries) == 0
+	fails := found.err != nil || len(found.invalid) > 0 && found.hasOnlyClasses()
 	switch {
 	case role == neededFile || errors.Is(found.err, errFiles) || errors.Is(found.err, errUnpacked):
 		return l.stop(l.cluster.add(found))

@@ -8,6 +8,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	schedulingv1 "k8s.io/api/scheduling/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 )
 
@@ -25,15 +26,26 @@ func (c *Cluster) store(found content) {
 			c.invalid = append(c.invalid, e)
 		}
 	}
+	for _, e := range found.skippedClasses {
+		c.notes, c.skippedClass = append(c.notes, e.Error()+"; the PriorityClass is skipped"), true
+	}
 	for _, e := range found.entries {
 		if e.id.kind == daemonSetKind && e.object.GetUID() != "" {
 			c.stored++
 		}
-		if first, ok := c.known[e.id]; ok {
-			c.storeAgain(first, e)
-		} else {
-			c.storeNew(e)
-		}
+		c.storeEntry(e)
+	}
+}
+
+func (c *Cluster) storeEntry(e *entry) {
+	switch first := c.known[e.id]; {
+	case first == nil:
+		c.storeNew(e)
+	case c.areEqual(first.object, e.object):
+	case e.id.kind == classKind:
+		c.storeClassAgain(first, e)
+	default:
+		c.storeAgain(first, e)
 	}
 }
 
@@ -50,14 +62,13 @@ func (c *Cluster) storeNew(e *entry) {
 		c.revisions[obj.Namespace] = append(c.revisions[obj.Namespace], obj)
 	case *corev1.Event:
 		c.events = append(c.events, obj)
+	case *schedulingv1.PriorityClass:
+		c.classes = append(c.classes, obj)
 	}
 }
 
 // storeAgain keeps the newer copy of an object.
 func (c *Cluster) storeAgain(first, second *entry) {
-	if c.areEqual(first.object, second.object) {
-		return
-	}
 	for _, pair := range [][2]*entry{{first, second}, {second, first}} {
 		if manifest, state := pair[0], pair[1]; manifest.isManifest && manifest.object.GetUID() == "" && state.object.GetUID() != "" {
 			if note := "skipped the manifest " + manifest.place.File; !slices.Contains(c.notes, note) {

@@ -21,7 +21,7 @@ func (c *Cluster) NodeTypos() error {
 func (c *Cluster) typosWhere(isTyped func(*entry) bool) error {
 	var list []*objectError
 	for _, e := range c.entries() {
-		if isTyped(e) {
+		if isTyped(e) && e.id.kind != classKind { // a class must not make an input fail
 			list = append(list, e.typos(nil)...)
 		}
 	}

@@ -7,10 +7,11 @@
 //
 // # Limits
 //
-// A simulation assumes that the API server accepts every pod. [Run] says what decides whether a pod fits. It does not know quotas,
-// disruption budgets, pod affinity, topology spread, or claims of volumes and devices.
+// A simulation assumes that the API server accepts every pod with a valid priority class. [Run] says what decides whether a pod fits.
+// It does not know quotas, disruption budgets, pod affinity, topology spread, or claims of volumes and devices.
 //
-//   - A priority class that no pod has counts as 0, except those of the system. The cluster can preempt other pods than those named.
+//   - Priorities come from Objects.PriorityClasses, or else from pods with the same class. An unknown one counts as 0.
+//     The cluster can preempt other pods than those named.
 //   - Existing pods show injected containers, the defaults of a LimitRange and overhead, and these count for new pods too. Any other
 //     raised request gives a note, because its next value is unknown.
 //   - A DeviceClass can supply an extended resource of which a node lists none. The pod then counts as fitting, with a note, unless the

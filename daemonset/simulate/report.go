@@ -66,6 +66,8 @@ func outcomeDetail(r Result) string {
 		return ", but the template is rejected"
 	case r.Outcome == Complete && r.Complete < r.Desired:
 		return fmt.Sprintf(", the policy leaves out %d", r.Desired-r.Complete)
+	case slices.ContainsFunc(r.Capacity.Stuck, func(n StuckNode) bool { return n.Refused }):
+		return ", the pod is refused"
 	case len(r.Capacity.Stuck) > 0:
 		return ", the pod does not fit on " + plain.Count(len(r.Capacity.Stuck), "node")
 	case r.Desired == 0 && waiting == 0:
@@ -115,6 +117,9 @@ func (n *StuckNode) text() string {
 	text := "pending"
 	if n.Rejected {
 		text = "rejected by the kubelet"
+	}
+	if n.Refused {
+		text = "refused by the API server"
 	}
 	if !n.Reached {
 		text = "would be " + text

@@ -60,6 +60,7 @@ type StuckNode struct {
 	Node     string              `json:"node"`
 	Reached  bool                `json:"reached"`            // the pod exists; false if the update ended before this node
 	Rejected bool                `json:"rejected,omitempty"` // the kubelet fails each pod; otherwise the pod stays pending
+	Refused  bool                `json:"refused,omitempty"`  // the API server refuses the pod; the simulation counts it as pending
 	Cause    string              `json:"cause"`              // the findings as text
 	Findings []placement.Finding `json:"findings"`
 }

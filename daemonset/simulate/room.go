@@ -136,7 +136,8 @@ func (s *simulation) capacityAtEnd(plan daemonset.Plan) Capacity {
 		}
 		if a, reached := s.prospect(n, template); a.Result == capacity.NoRoom || a.Result == capacity.Rejected {
 			c.Stuck = append(c.Stuck, StuckNode{
-				Node: n.obj.Name, Reached: reached, Rejected: a.Result == capacity.Rejected, Cause: a.Cause(), Findings: a.Findings,
+				Node: n.obj.Name, Reached: reached, Rejected: a.Result == capacity.Rejected, Refused: a.Refusal != "",
+				Cause: a.Cause(), Findings: a.Findings,
 			})
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	schedulingv1 "k8s.io/api/scheduling/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
@@ -61,6 +62,7 @@ type simulation struct {
 	unanswered []*node // nodes that have changed since the gate program has seen them
 	census     census  // for the audit
 
+	classes []*schedulingv1.PriorityClass // a Planner does not keep them
 	room    *capacity.Cluster
 	demands map[string]*capacity.Pod // of new pods, by revision hash
 
@@ -115,6 +117,7 @@ func newSimulation(snapshot daemonset.Snapshot, o Options, plan daemonset.Plan) 
 		pods:      map[string]*pod{},
 		pulls:     map[string]*pod{},
 		census:    newCensus(),
+		classes:   snapshot.Objects.PriorityClasses,
 		demands:   map[string]*capacity.Pod{},
 		result: Result{
 			DaemonSetRef: daemonset.Ref{Namespace: ds.Namespace, Name: ds.Name, UID: ds.UID},
@@ -227,6 +230,7 @@ func (s *simulation) loadPods(objects daemonset.Objects) {
 			s.otherImages[hash] = !slices.Equal(method.Images(spec), method.Images(s.template))
 		}
 	}
+	objects.PriorityClasses = s.classes
 	objects.OtherPods = nil // a Planner has all pods in Pods
 	isOwn := func(obj *corev1.Pod) bool {
 		return obj.Namespace == objects.DaemonSet.Namespace && s.selects(&obj.ObjectMeta)
@@ -323,6 +327,7 @@ func (s *simulation) clock() time.Time { return s.result.Start.Add(s.now) }
 // snapshot returns the state of the cluster.
 func (s *simulation) snapshot() daemonset.Snapshot {
 	snapshot, state := s.planner.Snapshot(), s.controllerState()
+	snapshot.Objects.PriorityClasses = s.classes
 	snapshot.Now, snapshot.Backoff, snapshot.Suspended = state.Now, state.Backoff, state.Suspended
 	return snapshot
 }

@@ -1,7 +1,6 @@
 package capacity
 
 import (
-	"cmp"
 	"encoding/json"
 	"maps"
 	"slices"
@@ -20,9 +19,10 @@ import (
 // limitRanger is an annotation such as "LimitRanger plugin set: cpu, memory request for container a; cpu limit for container a".
 const limitRanger = "kubernetes.io/limit-ranger"
 
-// admission contains the newest pods that show what admission adds.
+// admission contains the priority classes, and the newest pods that show what admission adds.
 type admission struct {
 	ds             *appsv1.DaemonSet
+	classes        classes
 	priorities     map[string]*corev1.Pod // by priority class
 	runtimes       map[string]*corev1.Pod // by runtime class
 	limited        *corev1.Pod            // has the defaults of a LimitRange
@@ -90,27 +90,10 @@ func (r Raise) String() string {
 	return plain.Clip("requests " + r.Pod.String() + " of " + string(r.Resource) + ", but its template requests " + r.Template.String())
 }
 
-// priority returns the priority of a pod or template. An unknown one is zero.
-func (a *admission) priority(spec *corev1.PodSpec) (value int32, known bool) {
-	switch class := spec.PriorityClassName; {
-	case spec.Priority != nil:
-		return *spec.Priority, true
-	case kube.SystemPriority(class) > 0:
-		return kube.SystemPriority(class), true
-	case a.priorities[class] != nil:
-		return *a.priorities[class].Spec.Priority, true
-	default:
-		return 0, class == ""
-	}
-}
-
 // admit returns a copy of a template with what admission adds.
 func (a *admission) admit(template *corev1.PodSpec) *corev1.PodSpec {
 	spec := *template
-	spec.PriorityClassName = cmp.Or(spec.PriorityClassName, a.defaultClass)
-	if like := a.priorities[spec.PriorityClassName]; like != nil {
-		spec.PreemptionPolicy = cmp.Or(spec.PreemptionPolicy, like.Spec.PreemptionPolicy)
-	}
+	a.admitClass(&spec)
 	if class := spec.RuntimeClassName; class != nil && spec.Overhead == nil && a.runtimes[*class] != nil {
 		spec.Overhead = a.runtimes[*class].Spec.Overhead
 	}

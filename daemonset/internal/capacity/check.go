@@ -29,11 +29,15 @@ type Answer struct {
 	Result   Result
 	Findings []placement.Finding // what the node lacks before any preemption
 	Victims  []*corev1.Pod       // also for Rejected, because the scheduler preempts before the kubelet decides
+	Refusal  string              // why the API server refuses the pod; the result is then NoRoom, because no pod starts
 	After    time.Time           // when the terminating pods are deleted whose room the pod needs; zero if it needs none
 }
 
 // Cause describes the findings, with the amounts that are missing.
 func (a Answer) Cause() string {
+	if a.Refusal != "" {
+		return a.Refusal
+	}
 	var parts []string
 	for _, f := range a.Findings {
 		text := f.Detail
@@ -54,6 +58,7 @@ type Pod struct {
 	matcher   *fit.Matcher
 	requests  corev1.ResourceList
 	resources []corev1.ResourceName // the keys of requests
+	refusal   string                // see Answer.Refusal
 }
 
 // ForTemplate is ForPod for a pod that does not exist yet. It adds what admission has added to the pods of the snapshot.
@@ -64,7 +69,9 @@ func (c *Cluster) ForTemplate(labels map[string]string, spec *corev1.PodSpec) *P
 	for _, r := range c.admission.raises {
 		c.notes["The pod "+c.admission.own.Name+" "+r.String()+". If admission raises the requests of new pods too, they may not fit."] = true
 	}
-	return c.ForPod(labels, c.admission.admit(spec))
+	p := c.ForPod(labels, c.admission.admit(spec))
+	p.refusal = c.admission.classes.refusal(p.spec)
+	return p
 }
 
 // ForPod returns a Pod for a spec that has passed admission. With a node name, only the kubelet decides.
@@ -93,6 +100,14 @@ func (p *Pod) Spec() *corev1.PodSpec { return p.spec }
 // Check returns what happens to the pod on an eligible node. The pods in beside are those of the DaemonSet that stay there,
 // such as the old pod during a surge.
 func (p *Pod) Check(node *corev1.Node, beside ...*corev1.Pod) Answer {
+	if p.refusal != "" {
+		return Answer{Result: NoRoom, Refusal: p.refusal, Findings: []placement.Finding{}}
+	}
+	return p.checkAdmitted(node, beside)
+}
+
+// checkAdmitted is Check for a pod that the API server has accepted.
+func (p *Pod) checkAdmitted(node *corev1.Node, beside []*corev1.Pod) Answer {
 	if p.spec.OS != nil && node.Status.NodeInfo.OperatingSystem == "" && node.Labels[corev1.LabelOSStable] == "" {
 		p.cluster.notes["The input lacks the operating system of some nodes. It is assumed to be that of spec.os."] = true
 	}

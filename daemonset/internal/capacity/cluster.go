@@ -34,7 +34,10 @@ type Cluster struct {
 func New(s daemonset.Snapshot, isOwn func(*corev1.Pod) bool) *Cluster {
 	c := &Cluster{
 		now: s.Now, others: map[string][]*corev1.Pod{}, unknownNodes: map[string]bool{}, notes: map[string]bool{},
-		admission: admission{ds: s.Objects.DaemonSet, priorities: map[string]*corev1.Pod{}, runtimes: map[string]*corev1.Pod{}},
+		admission: admission{
+			ds: s.Objects.DaemonSet, classes: newClasses(s.Objects.PriorityClasses),
+			priorities: map[string]*corev1.Pod{}, runtimes: map[string]*corev1.Pod{},
+		},
 	}
 	hasOtherNamespaces := false
 	for _, pod := range slices.Concat(s.Objects.Pods, s.Objects.OtherPods) {
