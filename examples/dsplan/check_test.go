@@ -17,7 +17,7 @@ func TestIncompleteDumps(t *testing.T) {
 		return strings.ReplaceAll(string(complete), "kind: "+kind, "kind: Other"+kind)
 	}
 	const hint = ", although the status of its DaemonSets counts some, so the output is wrong. " +
-		"Create the dump with: kubectl get daemonsets,nodes,pods,controllerrevisions,events -A -o yaml (read from standard input)\n"
+		"Create the dump with: kubectl get daemonsets,nodes,pods,controllerrevisions,events,priorityclasses -A -o yaml (read from standard input)\n"
 	for _, tt := range []struct{ name, dump, want string }{
 		{"no nodes", without("Node"), "dsplan: the dump has no Nodes" + hint},
 		{"no pods", without("Pod"), "dsplan: the dump has no Pods" + hint},

@@ -1,6 +1,6 @@
 // Dsplan shows what a DaemonSet controller would do next, from a dump of a cluster.
 //
-//	kubectl get daemonsets,nodes,pods,controllerrevisions,events -A -o yaml > dump.yaml
+//	kubectl get daemonsets,nodes,pods,controllerrevisions,events,priorityclasses -A -o yaml > dump.yaml
 //	dsplan plan -f dump.yaml
 //
 // It never connects to a cluster. "dsplan help" lists all commands.

@@ -29,7 +29,7 @@ type podScope int
 const (
 	selectedPods  podScope = iota // those that the DaemonSets select, and their pull pods
 	namespacePods                 // also those that a DaemonSet must release
-	allPods                       // also those that use resources of the nodes
+	allPods                       // also those that use resources of the nodes, and the PriorityClasses
 )
 
 // query says which objects a command needs.
@@ -73,7 +73,7 @@ func (a *app) readSnapshot(ctx context.Context, q query) (daemonset.Snapshot, er
 }
 
 func (l *listing) readAll(ctx context.Context) error {
-	for _, step := range []func(context.Context) error{l.readDaemonSets, l.readPods, l.readEvents} {
+	for _, step := range []func(context.Context) error{l.readDaemonSets, l.readPods, l.readEvents, l.readPriorityClasses} {
 		if err := step(ctx); err != nil {
 			return err
 		}
@@ -174,11 +174,29 @@ func (l *listing) readEvents(ctx context.Context) error {
 	return nil
 }
 
+// readPriorityClasses does not fail without the classes, because an answer that needs one says what it assumes instead.
+func (l *listing) readPriorityClasses(ctx context.Context) error {
+	if l.pods != allPods {
+		return nil
+	}
+	err := l.list(ctx, "priorityclasses", metav1.ListOptions{}, metav1.NamespaceAll)
+	if apierrors.IsResourceExpired(err) {
+		return err
+	}
+	if err != nil && l.keepPages {
+		l.app.noteOnce("the dump lacks the PriorityClasses: " + oneLine(err.Error()))
+	}
+	return nil
+}
+
 // list adds all pages of a resource in each namespace.
 func (l *listing) list(ctx context.Context, resource string, options metav1.ListOptions, namespaces ...string) error {
 	client := l.app.client.CoreV1().RESTClient()
-	if resource == "daemonsets" || resource == "controllerrevisions" {
+	switch resource {
+	case "daemonsets", "controllerrevisions":
 		client = l.app.client.AppsV1().RESTClient()
+	case "priorityclasses":
+		client = l.app.client.SchedulingV1().RESTClient()
 	}
 	options.Limit = pageSize
 	for _, namespace := range namespaces {

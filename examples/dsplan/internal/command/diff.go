@@ -83,6 +83,7 @@ func compareWithManifests(snapshot *dump.Cluster, manifests []dump.DaemonSet) []
 			return c
 		}
 		c.after, c.assumed = snapshot.ObjectsOf(merged.DaemonSet), merged.Assumed
+		c.after.PriorityClasses = manifest.Objects.PriorityClasses
 		if before.Name != "" {
 			c.after.Revisions = before.Objects.Revisions
 		}

@@ -121,6 +121,9 @@ func (s *simulation) applyChange(daemonSets, manifests []dump.DaemonSet) error {
 		if changed := find(manifests, nameOf(daemonSets[i])); changed.Name != "" {
 			current = changed.Objects.DaemonSet
 		}
+		if len(manifests) > 0 { // all of them have the classes after the change
+			daemonSets[i].Objects.PriorityClasses = manifests[0].Objects.PriorityClasses
+		}
 		manifest := current.DeepCopy()
 		containers = append(containers, s.setImages(&manifest.Spec.Template.Spec)...)
 		changed, err := diff.Apply(current, manifest)
