@@ -76,6 +76,20 @@ func (p Plan) Node(name string) (NodeReport, bool) {
 	return p.Nodes[i], true
 }
 
+// LostNodes returns the names of the nodes that lose the daemon: their pods are deleted, and they are not eligible for another.
+// It includes deferred deletes. It reads Plan.Nodes, so it returns nil for the plans of a Planner.
+func (p Plan) LostNodes() []string {
+	var names []string
+	for i := range p.Nodes {
+		n := &p.Nodes[i]
+		isDeferred := n.Reason == BurstExceeded && !n.Placement.Decision.ShouldContinueRunning()
+		if n.Reason == NodeUnsuitable || n.Reason == LeftIneligibleNode || isDeferred {
+			names = append(names, n.Name)
+		}
+	}
+	return names
+}
+
 // Ref identifies an object. The UID prevents a write to a recreated object of the same name.
 type Ref struct {
 	Namespace string    `json:"namespace,omitempty"`

@@ -15,9 +15,37 @@ import (
 
 // Describe returns a report as text for people and golden files. Programs should read the fields. The text combines
 // equal nodes and lists the given number of their names; a negative number lists all.
-func Describe(r Report, names int) string {
+func Describe(r Report, names int) string { return r.describe(names, r.templateText()) }
+
+// Text is [Describe] with a short first line that also counts the nodes that lose the daemon. It is for people, and its
+// words can change.
+func (r Report) Text(names int) string {
+	t := r.Template
+	if r.Before.Type == "" || r.After.Type == "" {
+		return Describe(r, names)
+	}
+	lost := inspect.CountFunc(r.Nodes, func(n Node) bool { return n.Effect == Removed && n.After != placement.Undecided })
+	effects := r.podsText()
+	if lost > 0 && t.Replaced+t.Outdated == 0 { // it would say that no pod is replaced, which sounds harmless
+		effects = ""
+	}
+	effects = plain.Join("; ", plain.Losing(lost), r.patchText(), effects)
+	switch {
+	case t.Rollback:
+		return r.describe(names, plain.Join("; ", "template: changed, rollback", effects), "revision: "+t.Before+" -> "+t.After)
+	case t.Changed:
+		return r.describe(names, plain.Join("; ", "template: changed", effects), "revision: "+t.Before+" -> "+t.After)
+	}
+	return r.describe(names, plain.Join("; ", "template: unchanged", effects))
+}
+
+// describe begins with the first line, and the lines that belong to it.
+func (r *Report) describe(names int, first string, more ...string) string {
 	var lines plain.Lines
-	lines.Add(0, r.templateText())
+	lines.Add(0, first)
+	for _, line := range more {
+		lines.Add(1, line)
+	}
 	for _, f := range r.Spec {
 		lines.Add(1, f.Path+": "+cmp.Or(f.Before, "(none)")+" -> "+cmp.Or(f.After, "(none)"))
 	}
@@ -34,9 +62,13 @@ func Describe(r Report, names int) string {
 	if r.Template.SkipsStages {
 		lines.Add(0, "note: "+inspect.FirstInstall)
 	}
-	if !r.hasNodes() {
-		return lines.String()
+	if r.hasNodes() {
+		r.addNodes(&lines, names)
 	}
+	return lines.String()
+}
+
+func (r *Report) addNodes(lines *plain.Lines, names int) {
 	strategy := r.After.text()
 	if before := r.Before.text(); before != strategy {
 		strategy = before + " -> " + strategy
@@ -56,7 +88,6 @@ func Describe(r Report, names int) string {
 		}
 	}
 	lines.Add(0, "unchanged: "+plain.Count(r.Unchanged, "node"))
-	return lines.String()
 }
 
 func (r *Report) templateText() string {
@@ -72,29 +103,33 @@ func (r *Report) templateText() string {
 	case t.Changed:
 		text = fmt.Sprintf("template: changed, revision %s -> %s", t.Before, t.After)
 	}
-	if t.Patched > 0 {
-		text += "; pods are patched in place on " + plain.Count(t.Patched, "node")
-	}
-	return text + r.podsText()
+	return plain.Join("; ", text, r.patchText(), r.podsText())
 }
 
-// podsText continues the text about the template with what happens to the pods that are not patched.
+func (r *Report) patchText() string {
+	if r.Template.Patched == 0 {
+		return ""
+	}
+	return "pods are patched in place on " + plain.Count(r.Template.Patched, "node")
+}
+
+// podsText says what happens to the pods that are not patched.
 func (r *Report) podsText() string {
 	switch t := r.Template; {
 	case t.Replaced > 0:
-		return "; pods are replaced on " + plain.Count(t.Replaced, "node")
+		return "pods are replaced on " + plain.Count(t.Replaced, "node")
 	case r.After.Operator != "" && (t.Outdated > 0 || t.Changed && !r.hasNodes()):
-		return "; " + inspect.OperatorDeletes(r.After.Operator, "the outdated pods")
+		return inspect.OperatorDeletes(r.After.Operator, "the outdated pods")
 	case t.Outdated > 0:
-		return "; outdated pods stay on " + plain.Count(t.Outdated, "node") + " until a user deletes them"
+		return "outdated pods stay on " + plain.Count(t.Outdated, "node") + " until a user deletes them"
 	case !t.Changed || t.Patched > 0:
 		return ""
 	case r.hasNodes():
-		return "; no additional pod is replaced"
+		return "no additional pod is replaced"
 	case r.After.Type == string(appsv1.OnDeleteDaemonSetStrategyType) && !r.After.Steered:
-		return "; in a cluster, all pods become outdated, and stay until a user or steering deletes them"
+		return "in a cluster, all pods become outdated, and stay until a user or steering deletes them"
 	}
-	return "; in a cluster, every pod is replaced"
+	return "in a cluster, every pod is replaced"
 }
 
 // hasNodes is false if two manifests are compared.

@@ -34,24 +34,36 @@ func Describe(r Result) string {
 }
 
 // Summary returns the text form of a result without its nodes.
-func Summary(r Result) string { return summary(r, "", "") }
+func Summary(r Result) string {
+	return summary(r, outcomeText(r)+": "+progressText(r)+", "+runText(r), "")
+}
 
-// summary adds detail to the first line, and more lines after the waiting nodes.
-func summary(r Result, detail, more string) string {
-	b := &strings.Builder{}
-	line := func(label, format string, values ...any) {
-		fmt.Fprintf(b, "%-10s %s\n", label, plain.Printable(fmt.Sprintf(format, values...)))
+func outcomeText(r Result) string {
+	if r.Outcome == Complete && r.Desired == 0 {
+		return fmt.Sprintf("NoEligibleNodes, so Complete after %s", r.Duration)
 	}
+	return fmt.Sprintf("%s after %s", r.Outcome, r.Duration)
+}
+
+func progressText(r Result) string {
 	state := "complete"
 	if r.restores() {
 		state = "on the stable revision"
 	}
-	outcome := string(r.Outcome)
-	if r.Outcome == Complete && r.Desired == 0 {
-		outcome = "NoEligibleNodes, so Complete"
+	return fmt.Sprintf("%d of %s %s", r.Complete, plain.Count(r.Desired, "node"), state)
+}
+
+func runText(r Result) string {
+	return fmt.Sprintf("%s, seed %d", plain.Count(r.Syncs, "sync"), r.Seed)
+}
+
+// summary begins with the outcome, and has more lines after the waiting nodes.
+func summary(r Result, outcome, more string) string {
+	b := &strings.Builder{}
+	line := func(label, format string, values ...any) {
+		b.WriteString(reportLine(label, fmt.Sprintf(format, values...)))
 	}
-	line("outcome", "%s after %s: %d of %s %s%s, %s, seed %d",
-		outcome, r.Duration, r.Complete, plain.Count(r.Desired, "node"), state, detail, plain.Count(r.Syncs, "sync"), r.Seed)
+	line("outcome", "%s", outcome)
 	if r.Rollback != "" {
 		line("rollback", "%s", r.Rollback)
 	}
@@ -97,7 +109,7 @@ func nextStep(r Result) string {
 // rollout status. It is for people, and its words can change.
 func Conclusion(r Result) string {
 	b := &strings.Builder{}
-	line := func(label, text string) { fmt.Fprintf(b, "%-10s %s\n", label, plain.Printable(text)) }
+	line := func(label, text string) { b.WriteString(reportLine(label, text)) }
 	list := func(label string, matches func(*Node) bool) {
 		var names []string
 		for i := range r.Nodes {

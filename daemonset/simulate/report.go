@@ -1,6 +1,7 @@
 package simulate
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -12,21 +13,71 @@ import (
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
-// Report is [Summary] with Result.Capacity, and with a first line that makes sense alone. It is for people, and its words
-// can change.
+// maxCauses is the most lines about lost nodes, and about stuck ones.
+const maxCauses = 10
+
+// Report is [Summary] with Result.Lost and Result.Capacity, and with a first line that gives the outcome and its cause.
+// It is for people, and its words can change.
 func Report(r Result) string {
-	return summary(r, outcomeDetail(r)+phaseDetail(r), methodText(r)+r.Capacity.text())
+	first, more := headline(r)
+	return summary(r, first, more+lostText(r.Lost)+methodText(r)+r.Capacity.text()) + reportLine("run", runText(r))
 }
 
-// phaseDetail names the phases of a stalled update that the waiting nodes do not show.
-func phaseDetail(r Result) string {
+func reportLine(label, text string) string {
+	return fmt.Sprintf("%-10s %s\n", label, plain.Printable(text))
+}
+
+// headline returns the text of the first line. If lost nodes make that too long, the progress gets a line of its own.
+func headline(r Result) (first, more string) {
+	const width = 80 - len("outcome    ")
+	detail := outcomeDetail(r)
+	cause := plain.Join(", ", plain.Losing(len(r.Lost)), detail, cmp.Or(hiddenPhase(r), stallReason(r, detail)))
+	first = outcomeText(r) + ": " + plain.Join(", ", progressText(r), cause)
+	if len(first) > width && len(r.Lost) > 0 {
+		return outcomeText(r) + ": " + cause, reportLine("nodes", progressText(r))
+	}
+	return first, ""
+}
+
+// hiddenPhase returns the phase of a stalled update if the waiting nodes do not show it.
+func hiddenPhase(r Result) string {
 	hidden := []rollout.Phase{
 		rollout.AwaitingAnalysis, rollout.AnalysisFailed, rollout.Phase(daemonset.PullFailed), rollout.Phase(rollout.StillBroken), rollout.ProgressDeadlineExceeded,
 	}
 	if r.Rollout == nil || !slices.Contains(hidden, r.Rollout.Phase) {
 		return ""
 	}
-	return ", " + string(r.Rollout.Phase)
+	return string(r.Rollout.Phase)
+}
+
+// stallReason returns why an update has stalled, unless the detail says it. It prefers the reasons that are no consequence of others.
+func stallReason(r Result, detail string) string {
+	if r.Outcome != Stalled || detail != "" || len(r.Waits) == 0 {
+		return ""
+	}
+	if r.Rollout != nil && r.Rollout.Phase == rollout.AwaitingApproval {
+		return string(r.Rollout.Phase)
+	}
+	consequences := []daemonset.Reason{
+		"", daemonset.BudgetExhausted, daemonset.CanaryIncomplete, daemonset.LowerRanksFirst, daemonset.GroupLimitReached,
+		daemonset.TooManyUnavailable, daemonset.PartitionReached, daemonset.OtherPodsFirst, daemonset.AvailabilityShort,
+	}
+	isCause := func(w Wait) bool { return !slices.Contains(consequences, w.Reason) }
+	return string(r.Waits[max(0, slices.IndexFunc(r.Waits, isCause))].Reason)
+}
+
+func lostText(lost []LostNode) string {
+	b, left := &strings.Builder{}, len(lost)
+	groups := inspect.GroupBy(lost, func(n *LostNode) string { return n.Cause })
+	for _, group := range groups[:min(len(groups), maxCauses)] {
+		names := inspect.Texts(group, func(n LostNode) string { return n.Node })
+		b.WriteString(reportLine("lost", plain.Nodes(names, maxNames)+": "+group[0].Cause))
+		left -= len(group)
+	}
+	if left > 0 {
+		b.WriteString(reportLine("lost", plain.Count(left, "more node")))
+	}
+	return b.String()
 }
 
 // methodText counts the events of the update method, and returns the longest time for which a node was unavailable.
@@ -63,29 +114,33 @@ func outcomeDetail(r Result) string {
 	}
 	switch {
 	case r.Rollout.IsRejected():
-		return ", but the template is rejected"
+		return "but the template is rejected"
 	case r.Outcome == Complete && r.Complete < r.Desired:
-		return fmt.Sprintf(", the policy leaves out %d", r.Desired-r.Complete)
-	case slices.ContainsFunc(r.Capacity.Stuck, func(n StuckNode) bool { return n.Refused }):
-		return ", the pod is refused"
+		return fmt.Sprintf("the policy leaves out %d", r.Desired-r.Complete)
 	case len(r.Capacity.Stuck) > 0:
-		return ", the pod does not fit on " + plain.Count(len(r.Capacity.Stuck), "node")
-	case r.Desired == 0 && waiting == 0:
-		return ", no node is eligible"
+		return stuckDetail(r.Capacity.Stuck)
+	case r.Desired == 0 && waiting+len(r.Lost) == 0:
+		return "no node is eligible"
 	case r.Complete < r.Desired, r.Outcome == Complete:
 		return ""
 	case waiting > 0:
-		return ", but pods remain on " + plain.Count(waiting, "ineligible node")
+		return "but pods remain on " + plain.Count(waiting, "ineligible node")
 	case r.Outcome == Stalled || r.Outcome == RolledBack:
-		return ", but the update failed on nodes that are deleted or no longer eligible"
+		return "but the update failed on nodes that are deleted or no longer eligible"
 	}
-	return ", but more changes were due"
+	return "but more changes were due"
+}
+
+func stuckDetail(stuck []StuckNode) string {
+	if slices.ContainsFunc(stuck, func(n StuckNode) bool { return n.Refused }) {
+		return "the pod is refused"
+	}
+	return "the pod does not fit on " + plain.Count(len(stuck), "node")
 }
 
 func (c Capacity) text() string {
-	const maxCauses = 10
 	b := &strings.Builder{}
-	line := func(label, text string) { fmt.Fprintf(b, "%-10s %s\n", label, plain.Printable(text)) }
+	line := func(label, text string) { b.WriteString(reportLine(label, text)) }
 	reachedFirst := func(a, b StuckNode) int { return toInt(b.Reached) - toInt(a.Reached) }
 	groups := inspect.GroupBy(slices.SortedStableFunc(slices.Values(c.Stuck), reachedFirst), (*StuckNode).text)
 	left := len(c.Stuck)

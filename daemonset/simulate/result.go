@@ -44,8 +44,18 @@ type Result struct {
 	// Capacity says where the pod does not fit. The JSON of a Result omits it, so that golden files stay valid. Marshal it separately.
 	Capacity Capacity `json:"-"`
 
+	// Lost contains the nodes that lose the daemon for good, by name. Like Capacity, it is not in the JSON of a Result.
+	Lost []LostNode `json:"-"`
+
 	// Final is the state at the end. It shares objects with the snapshot at the start, so callers must not modify them.
 	Final daemonset.Snapshot `json:"-"`
+}
+
+// LostNode is a node that had a pod, has none at the end, and gets no other. Nodes that are removed or only down do not
+// count, and neither do nodes to which a rollback returns the pod.
+type LostNode struct {
+	Node  string `json:"node"`
+	Cause string `json:"cause"` // why the node is not eligible
 }
 
 // Capacity describes the room for new pods. [Report] returns it as text.

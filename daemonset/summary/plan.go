@@ -15,6 +15,7 @@ import (
 func Plan(plan daemonset.Plan, o Options) string {
 	p := &page{Options: o}
 	p.groups(slices.Concat(podChanges(plan), methodChanges(plan), otherChanges(plan), unchangedNodes(plan), methods(plan)))
+	p.paragraph(cell{"lost", red}, plain.Losing(len(plan.LostNodes())))
 	p.paragraph(cell{"blocked", yellow}, string(plan.Reason))
 	if s := plan.Status; s != nil {
 		text := fmt.Sprintf("%d desired, %d current, %d updated, %d ready, %d available",

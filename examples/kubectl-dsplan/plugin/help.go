@@ -10,7 +10,7 @@ Permissions:
   Commands that use the cluster list nodes. In the namespace, they list daemonsets, controllerrevisions and pods.
   status, explain, simulate and dump also list events, which add causes. Without that permission, they say what is missing.
   diff, simulate and dump also list the pods of all namespaces, which use resources of the nodes. Without that permission, they say so.
-  They also list priorityclasses. Without that permission, they take priorities from pods, and say if they must assume one.
+  diff, simulate and dump also list priorityclasses. Without that permission, they take priorities from pods, and say if they must assume one.
   status and explain list the pods of a node on which a host port is taken, to name its holder. Beyond ten nodes, they list only pods that share labels with those holders. Without that permission, they say so.
   Commands that write also get and patch the DaemonSet. verdict patches pods instead.
   pause, resume, abort and retry work without the permission to list nodes.

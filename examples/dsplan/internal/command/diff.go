@@ -147,7 +147,7 @@ func (r *run) compare(c comparison, maxNames int) {
 	case r.output == jsonOutput:
 		r.printJSON(diffJSON{DaemonSet: c.name, Counts: append([]diff.Count{}, report.Counts()...), Report: &report, Fit: fit, Assumed: c.assumed})
 	default:
-		r.printText(c.name, diff.Describe(report, maxNames)+diff.DescribeFit(fit, maxNames)+describeAssumed(c.assumed)+note)
+		r.printText(c.name, report.Text(maxNames)+diff.DescribeFit(fit, maxNames)+describeAssumed(c.assumed)+note)
 	}
 }
 

@@ -30,6 +30,9 @@ type planView struct{}
 
 func (planView) text(p planned) string {
 	text := daemonset.Describe(p.plan)
+	if lost := len(p.plan.LostNodes()); lost > 0 {
+		text += fmt.Sprintf("lost  the daemon is removed from %d of %d nodes\n", lost, len(p.plan.Nodes))
+	}
 	if r := p.plan.Rollout; r != nil && r.Steered {
 		text += "steered  " + r.String() + "\n"
 	} else if r != nil {

@@ -13,6 +13,7 @@ type planJSON struct {
 	Revision      revisionJSON            `json:"revision"`
 	Creates       []changeJSON            `json:"creates"`
 	Deletes       []changeJSON            `json:"deletes"`
+	Lost          []string                `json:"lost,omitempty"` // nodes that lose the daemon
 	Pulls         []changeJSON            `json:"pulls,omitempty"`
 	Requests      []daemonset.GateRequest `json:"requests,omitempty"`
 	Updates       []daemonset.PodUpdate   `json:"updates,omitempty"`
@@ -79,6 +80,7 @@ func planToJSON(p planned) planJSON {
 		Pulls: each(plan.Pulls, func(pull daemonset.PodPull) changeJSON {
 			return changeJSON{Pod: pull.Pod.Name, Node: pull.Node, Reason: daemonset.Pulling}
 		}),
+		Lost:          plan.LostNodes(),
 		Requests:      plan.Requests,
 		Updates:       plan.Updates,
 		Adopts:        []string{},

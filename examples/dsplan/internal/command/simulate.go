@@ -81,7 +81,8 @@ func (s *simulation) simulateAll(daemonSets []dump.DaemonSet) {
 type simulationJSON struct {
 	DaemonSet string `json:"daemonSet"`
 	simulate.Result
-	Capacity simulate.Capacity `json:"capacity,omitzero"`
+	Capacity simulate.Capacity   `json:"capacity,omitzero"`
+	Lost     []simulate.LostNode `json:"lost,omitempty"`
 }
 
 // printError prints the object of a DaemonSet without a result, if the output is for programs.
@@ -126,7 +127,7 @@ func (s *simulation) printResult(ds dump.DaemonSet, result simulate.Result) {
 	case htmlOutput:
 		s.pages = append(s.pages, result)
 	case jsonOutput:
-		s.printJSON(simulationJSON{DaemonSet: name, Result: result, Capacity: result.Capacity})
+		s.printJSON(simulationJSON{DaemonSet: name, Result: result, Capacity: result.Capacity, Lost: result.Lost})
 	default:
 		s.printText(name, simulate.Report(result)+s.conclusion(result)+s.policyNote(ds.Objects.DaemonSet)+note+timeline(result))
 	}

@@ -17,7 +17,8 @@ var files embed.FS
 // result is what the page reads for each DaemonSet.
 type result struct {
 	simulate.Result
-	Summary string `json:"summary"`
+	Summary string              `json:"summary"`
+	Lost    []simulate.LostNode `json:"lost,omitempty"`
 }
 
 // Write writes a page with a section for each result. Equal results give equal pages.
@@ -25,7 +26,7 @@ func Write(w io.Writer, results []simulate.Result) error {
 	data := make([]result, 0, len(results))
 	var names []string
 	for _, r := range results {
-		data = append(data, result{Result: r, Summary: simulate.Report(r) + simulate.Conclusion(r)})
+		data = append(data, result{Result: r, Lost: r.Lost, Summary: simulate.Report(r) + simulate.Conclusion(r)})
 		names = append(names, r.DaemonSetRef.Namespace+"/"+r.DaemonSetRef.Name)
 	}
 	encoded, err := json.Marshal(data) // also escapes text that would end the script element
