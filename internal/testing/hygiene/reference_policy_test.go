@@ -8,6 +8,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -16,6 +17,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/daemonplan/daemonplan/daemonset/plantest"
+	"github.com/daemonplan/daemonplan/rollout/policy"
 )
 
 // schemaNode is a part of policy.schema.json. TestSchema of package policy requires that the file has all fields of Spec.
@@ -60,47 +62,82 @@ func (f schemaFields) typeOf(field *schemaNode) string {
 	return fmt.Sprint(field.Type)
 }
 
-// labelled returns the rest of the paragraph that starts with a label such as "Default".
-func (s *schemaNode) labelled(t *testing.T, label string) string {
+// fieldText contains the parts of the description of a field, in their order.
+type fieldText struct{ purpose, example, byDefault, surprises string }
+
+var fieldLayout = regexp.MustCompile("(?s)^(.+?)\n\n```yaml\n(.+?)\n```\n\nDefault: ([^\n]+)\\.(?:\n\n(.+))?$")
+
+func (s *schemaNode) text(t *testing.T) fieldText {
 	t.Helper()
-	_, rest, ok := strings.Cut(s.Description, "\n\n"+label+": ")
-	require.True(t, ok, "the description of %s needs a paragraph that starts with %s:", s.name, label)
-	text, _, _ := strings.Cut(rest, "\n")
-	return text
+	parts := fieldLayout.FindStringSubmatch(s.Description)
+	require.NotNil(t, parts, "the description of %s needs a purpose, a block of YAML, and a line that starts with Default:", s.name)
+	return fieldText{purpose: parts[1], example: parts[2], byDefault: parts[3], surprises: parts[4]}
 }
 
-// TestReferencePolicy requires that docs/reference/policy.md shows the schema.
-func TestReferencePolicy(t *testing.T) {
+func readSchema(t *testing.T) (schema schemaNode) {
+	t.Helper()
 	data, err := os.ReadFile(filepath.Join(root, "rollout/policy/policy.schema.json"))
 	require.NoError(t, err)
-	var schema schemaNode
 	require.NoError(t, yaml.Unmarshal(data, &schema))
+	return schema
+}
+
+// TestPolicyExamples requires that the example of each field is a valid policy, and sets that field.
+func TestPolicyExamples(t *testing.T) {
+	valid := func(field *schemaNode) (fields map[string]any) {
+		example := []byte(field.text(t).example)
+		_, err := policy.Parse(example)
+		require.NoError(t, err, "the example of %s", field.name)
+		require.NoError(t, yaml.Unmarshal(example, &fields))
+		return fields
+	}
+	for _, f := range readSchema(t).Properties {
+		require.Contains(t, valid(&f), f.name)
+		for _, sub := range f.Properties {
+			require.Contains(t, valid(&sub)[f.name], sub.name)
+		}
+	}
+}
+
+// section returns the part of the page about one field. Its own fields are the rows of a table.
+func (f schemaFields) section(t *testing.T, field *schemaNode) string {
+	t.Helper()
+	var page strings.Builder
+	text := field.text(t)
+	fmt.Fprintf(&page, "\n## %s\n\n%s\n\n```yaml\n%s\n```\n\n", field.name, text.purpose, text.example)
+	fmt.Fprintf(&page, "Default: %s. Type: %s.\n", text.byDefault, f.typeOf(field))
+	if len(field.Properties) > 0 {
+		page.WriteString("\n| field | purpose | example | default |\n|---|---|---|---|\n")
+	}
+	for _, sub := range field.Properties {
+		row := sub.text(t)
+		require.Empty(t, sub.Properties, "the page cannot show the fields of %s.%s", field.name, sub.name)
+		require.Empty(t, row.surprises, "move the text after the default of %s to %s", sub.name, field.name)
+		require.Equal(t, slices.Contains(field.Required, sub.name), row.byDefault == "required", "the default of %s.%s", field.name, sub.name)
+		example := strings.TrimPrefix(row.example, field.name+": ")
+		fmt.Fprintf(&page, "| `%s` (%s) | %s | `%s` | %s |\n", sub.name, f.typeOf(&sub), row.purpose, example, row.byDefault)
+	}
+	if text.surprises != "" {
+		fmt.Fprintf(&page, "\n%s\n", text.surprises)
+	}
+	return page.String()
+}
+
+// TestReferencePolicy requires that docs/reference/policy.md shows the schema, with the purpose, example and default of each field.
+func TestReferencePolicy(t *testing.T) {
+	schema := readSchema(t)
+	var links []string
+	for _, f := range schema.Properties {
+		links = append(links, fmt.Sprintf("[`%s`](#%s)", f.name, strings.ToLower(f.name)))
+	}
 
 	var page strings.Builder
-	page.WriteString("# Policy fields\n\nThis page has the exact rules of each field. [Recipes](../recipes.md) has examples, and [Concepts](../concepts.md) explains\n" +
-		"terms such as stage, reached and stable revision.\n")
+	page.WriteString("# Policy fields\n\nThis page gives the purpose of each field, an example, its default, and what can surprise you.\n" +
+		"[Concepts](../concepts.md) explains the terms, and [Recipes](../recipes.md) shows policies at work.\n")
 	page.WriteString(generatedFrom("[policy.schema.json](../../rollout/policy/policy.schema.json)"))
-	fmt.Fprintf(&page, "\n%s\n\n| field | type | default | works with steering |\n|---|---|---|---|\n", schema.Description)
+	fmt.Fprintf(&page, "\n%s\n\nFields: %s.\n", schema.Description, strings.Join(links, ", "))
 	for _, f := range schema.Properties {
-		fmt.Fprintf(&page, "| [`%s`](#%s) | %s | %s | %s |\n",
-			f.name, strings.ToLower(f.name), schema.Definitions.typeOf(&f), f.labelled(t, "Default"), f.labelled(t, "Steering"))
-	}
-	for _, f := range schema.Properties {
-		text, _, _ := strings.Cut(f.Description, "\n\nDefault: ")
-		first, rules, _ := strings.Cut(text, "\n\n")
-		fmt.Fprintf(&page, "\n## %s\n\n%s\n", f.name, first)
-		if len(f.Properties) > 0 {
-			page.WriteString("\n| field | type | meaning |\n|---|---|---|\n")
-		}
-		for _, sub := range f.Properties {
-			require.NotEmpty(t, sub.Description, "%s.%s", f.name, sub.name)
-			require.Empty(t, sub.Properties, "the page cannot show the fields of %s.%s", f.name, sub.name)
-			required := map[bool]string{true: ", required"}[slices.Contains(f.Required, sub.name)]
-			fmt.Fprintf(&page, "| `%s.%s` | %s%s | %s |\n", f.name, sub.name, schema.Definitions.typeOf(&sub), required, sub.Description)
-		}
-		if rules != "" {
-			fmt.Fprintf(&page, "\n%s\n", rules)
-		}
+		page.WriteString(schema.Definitions.section(t, &f))
 	}
 
 	page.WriteString("\n## Values\n\nA field without a value, such as `canary:`, is not set.\n\n| type | forms |\n|---|---|\n")
@@ -111,7 +148,7 @@ func TestReferencePolicy(t *testing.T) {
 	}
 	page.WriteString("\nFor completion, checks and these texts in an editor, copy [policy.schema.json](../../rollout/policy/policy.schema.json) next to\n" +
 		"your policy, and add this line to the policy:\n\n    # yaml-language-server: $schema=policy.schema.json\n")
-	page.WriteString("\n### Size limits\n\nPast a limit, no node of that DaemonSet starts to update, and its status says why. Other DaemonSets continue.\n\n")
+	page.WriteString("\n### Size limits\n\nPast a limit, no node of that DaemonSet starts to update, and its status says why.\n\n")
 	page.WriteString(limitTable(t))
 	plantest.GoldenText(t, filepath.Join(root, "docs/reference/policy.md"), page.String())
 }
