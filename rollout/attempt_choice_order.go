@@ -8,7 +8,7 @@ import (
 	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
-// This file orders the nodes that a stage can choose, as "Which nodes become canaries" in docs/reference/policy.md states.
+// This file orders the nodes that a stage can choose.
 
 // canaryClass says how good a canary a node is. The constants are in the usual order, from the best to the worst.
 type canaryClass uint8

@@ -6,10 +6,10 @@ import (
 )
 
 // An outage is a fault that the release cannot have caused, because nodes without the release get it at the same time. These
-// nodes witness the outage. There are two kinds, and docs/reference/policy.md#outages has an example of each:
+// nodes witness the outage. There are two kinds:
 //
-//   - Nodes go down, as a zone does; see attempt_outage_nodes.go.
-//   - Pods fail on working nodes, as they do without their backend; see attempt_outage_pods.go.
+//   - Nodes go down, as a zone with one updated and two untouched nodes does; see attempt_outage_nodes.go.
+//   - Pods fail on working nodes, as the canary and the old pods do without their backend; see attempt_outage_pods.go.
 
 const (
 	// outageSpread is the time within which one fault shows on all its nodes. Heartbeats and probes are not in step.

@@ -1,7 +1,7 @@
 // Package policy contains ready-made rollout policies. [rollout.All] combines them, and a [Spec] describes them in YAML.
 //
 // In the repository, docs/concepts.md introduces rollouts, and docs/reference/policy.md describes each field. This comment has the
-// exact rules that span several fields. The deadline in these rules is maxFailed.deadline, or five minutes without maxFailed.
+// rules that span several fields. The deadline in these rules is maxFailed.deadline, or five minutes without maxFailed.
 //
 // # Broken pods and failing nodes
 //
@@ -9,8 +9,8 @@
 //
 //   - A pod is broken if it is not ready, and it cannot start, has failed, has restarted twice, or has not been ready for a deadline.
 //     Restarts count however old they are.
-//   - An updated pod that cannot start is broken only after one minute, or after the deadline if that is shorter. It gets the whole
-//     deadline if the error of a pull names the network or the registry.
+//   - An updated pod that cannot start is broken only after one minute, or after the deadline if that is shorter. A failed pull
+//     gets the whole deadline, unless its error is about the image or names a full disk.
 //   - An updated pod gets a new deadline when its node shuts down, goes down, boots or joins. It gets none for Ready=False if it has
 //     restarted twice, and has not been ready for a deadline already.
 //   - A node is reached if it has an updated pod. A node without a pod is reached if it should run one, or was chosen as a canary.
@@ -118,7 +118,7 @@
 //   - No node starts to update while the record cannot be written, is unreadable, or is newer than the program. Missing pods are still created.
 //   - Removing the record forgets sick nodes, failures, stages, rejections and used approvals. A low revisionHistoryLimit can delete it.
 //   - Without a record, the stable revision is that of the condition Steered, or else that of the oldest pod.
-//   - If you remove the policy during an update, add it again before the next release. Otherwise that update never counts as stable.
+//   - An update that ends without the policy counts as stable only if the program runs meanwhile, and so notices that the policy is absent.
 //   - If a policy has no attempt, as in a plain call of [rollout.Decide], its functions decide from the present pods alone.
 //
 // # Corner cases
@@ -132,7 +132,7 @@
 //     its pod: without one, the node leaves the budget as in Kubernetes, unless canary.nodes has chosen it.
 //   - With surge, no budget protects a pod on a node that gets no new one, as in Kubernetes.
 //   - An outage that lasts for a deadline can roll back a good release. That does not happen if enough other nodes share it; see
-//     docs/reference/policy.md#outages.
+//     docs/blame.md.
 //
 // # Policies in Go
 //
