@@ -44,7 +44,7 @@ func TestKeepSpec(t *testing.T) {
 	assert.Empty(t, r.Audit.Violations)
 
 	back := run(t, r.Final, faulty(simulate.Model{}))
-	assert.Regexp(t, `^outcome +RolledBack after \w+: 10 of 10 nodes on the stable revision, but the template is rejected`, simulate.Report(back))
+	assert.Regexp(t, `^outcome +RolledBack after \w+: the template is rejected\n(?s).*10 of 10 nodes on the stable revision`, simulate.Report(back))
 	assert.Empty(t, back.Audit.Violations)
 	assert.Equal(t, s.Objects.DaemonSet.Spec, back.Final.Objects.DaemonSet.Spec)
 }

@@ -27,14 +27,13 @@ func reportLine(label, text string) string {
 	return fmt.Sprintf("%-10s %s\n", label, plain.Printable(text))
 }
 
-// headline returns the text of the first line. If lost nodes make that too long, the progress gets a line of its own.
+// headline returns the text of the first line. If that is too long, the progress gets a line of its own.
 func headline(r Result) (first, more string) {
-	const width = 80 - len("outcome    ")
 	detail := outcomeDetail(r)
 	cause := plain.Join(", ", plain.Losing(len(r.Lost)), detail, cmp.Or(hiddenPhase(r), stallReason(r, detail)))
 	first = outcomeText(r) + ": " + plain.Join(", ", progressText(r), cause)
-	if len(first) > width && len(r.Lost) > 0 {
-		return outcomeText(r) + ": " + cause, reportLine("nodes", progressText(r))
+	if cause != "" && !plain.Fits(strings.TrimSuffix(reportLine("outcome", first), "\n")) {
+		return outcomeText(r) + ": " + strings.TrimPrefix(cause, "but "), reportLine("nodes", progressText(r))
 	}
 	return first, ""
 }
@@ -58,12 +57,7 @@ func stallReason(r Result, detail string) string {
 	if r.Rollout != nil && r.Rollout.Phase == rollout.AwaitingApproval {
 		return string(r.Rollout.Phase)
 	}
-	consequences := []daemonset.Reason{
-		"", daemonset.BudgetExhausted, daemonset.CanaryIncomplete, daemonset.LowerRanksFirst, daemonset.GroupLimitReached,
-		daemonset.TooManyUnavailable, daemonset.PartitionReached, daemonset.OtherPodsFirst, daemonset.AvailabilityShort,
-	}
-	isCause := func(w Wait) bool { return !slices.Contains(consequences, w.Reason) }
-	return string(r.Waits[max(0, slices.IndexFunc(r.Waits, isCause))].Reason)
+	return string(inspect.MainWait(r.Waits, func(w Wait) daemonset.Reason { return w.Reason }).Reason)
 }
 
 func lostText(lost []LostNode) string {
@@ -116,7 +110,7 @@ func outcomeDetail(r Result) string {
 	case r.Rollout.IsRejected():
 		return "but the template is rejected"
 	case r.Outcome == Complete && r.Complete < r.Desired:
-		return fmt.Sprintf("the policy leaves out %d", r.Desired-r.Complete)
+		return fmt.Sprintf("%d left out", r.Desired-r.Complete)
 	case len(r.Capacity.Stuck) > 0:
 		return stuckDetail(r.Capacity.Stuck)
 	case r.Desired == 0 && waiting+len(r.Lost) == 0:
@@ -126,7 +120,7 @@ func outcomeDetail(r Result) string {
 	case waiting > 0:
 		return "but pods remain on " + plain.Count(waiting, "ineligible node")
 	case r.Outcome == Stalled || r.Outcome == RolledBack:
-		return "but the update failed on nodes that are deleted or no longer eligible"
+		return "but the failed nodes are deleted or ineligible"
 	}
 	return "but more changes were due"
 }

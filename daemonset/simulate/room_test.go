@@ -25,7 +25,7 @@ func TestRoom(t *testing.T) {
 	}{
 		"larger budget": {
 			strategy: strategy{unavailable: "2"}, change: func(*daemonset.Objects) {},
-			want: "Stalled.*1 of 2 nodes complete, the pod does not fit on 1 node.*node-00000  pending, insufficient cpu: 1 requested, 1 missing",
+			want: "Stalled.*the pod does not fit on 1 node.*1 of 2 nodes complete.*node-00000  pending, insufficient cpu: 1 requested, 1 missing",
 		},
 		"not reached": {
 			change: func(o *daemonset.Objects) { o.Nodes[1].Status.Allocatable = list("800m") },
@@ -83,13 +83,15 @@ func TestSurgeThatWaitsForRoom(t *testing.T) {
 
 func TestFirstLineOfReport(t *testing.T) {
 	for want, r := range map[string]simulate.Result{
-		"the policy leaves out 2":              {Outcome: simulate.Complete, Complete: 1, Desired: 3},
-		"no node is eligible":                  {Outcome: simulate.Complete},
-		"but pods remain on 1 ineligible node": {Outcome: simulate.Stalled, Complete: 1, Desired: 1, Waits: []simulate.Wait{{Nodes: []string{"a"}}}},
-		"but pods remain on 2":                 {Outcome: simulate.Stalled, Waits: []simulate.Wait{{Nodes: []string{"a", "b"}}}},
-		"but the update failed":                {Outcome: simulate.Stalled, Complete: 1, Desired: 1},
-		"but more changes were due":            {Outcome: simulate.LimitReached, Complete: 1, Desired: 1},
+		"1 of 3 nodes complete, 2 left out": {Outcome: simulate.Complete, Complete: 1, Desired: 3},
+		"no node is eligible":               {Outcome: simulate.Complete},
+		"pods remain on 1 ineligible node":  {Outcome: simulate.Stalled, Complete: 1, Desired: 1, Waits: []simulate.Wait{{Nodes: []string{"a"}}}},
+		"pods remain on 2":                  {Outcome: simulate.Stalled, Waits: []simulate.Wait{{Nodes: []string{"a", "b"}}}},
+		"the failed nodes are deleted":      {Outcome: simulate.Stalled, Complete: 1, Desired: 1},
+		"more changes were due":             {Outcome: simulate.LimitReached, Complete: 1, Desired: 1},
 	} {
-		assert.Regexp(t, "^outcome.* complete, "+want, simulate.Report(r))
+		assert.Regexp(t, "^outcome.*"+want, simulate.Report(r))
+		assert.Regexp(t, `^.{1,80}\n`, simulate.Report(r), "the first line fits a terminal")
+		assert.Contains(t, simulate.Report(r), " complete")
 	}
 }

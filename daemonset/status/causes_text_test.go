@@ -1,6 +1,7 @@
 package status_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -125,6 +126,14 @@ func TestEachFaultIsSaidOnce(t *testing.T) {
 				assert.NotRegexp(t, `(?s)(\b`+word+`\b.*){3}`, text, "%s, %s", f.name, format)
 			}
 		}
+	}
+}
+
+func TestPullErrorIsSaidOnce(t *testing.T) {
+	i := slices.IndexFunc(faults(), func(f fault) bool { return strings.HasPrefix(f.name, "PullFailed") })
+	for format, text := range faults()[i].texts(t, 1) {
+		assert.Contains(t, text, "PullFailed", format)
+		assert.NotRegexp(t, `tries\s+again|each\s+minute|do not get the new images`, text, format)
 	}
 }
 

@@ -82,20 +82,12 @@ func (e *evaluation) normalCause() string {
 	case r.Phase == Progressing:
 		return ""
 	case len(r.Waits) > 0:
-		return r.Waits[max(0, slices.IndexFunc(r.Waits, Wait.isOwn))].cause()
+		return inspect.MainWait(r.Waits, func(w Wait) daemonset.Reason { return w.Reason }).cause()
 	}
 	if nodes := inspect.CountFunc(e.plan.Nodes, inspect.WaitsForOldPod); nodes > 0 {
 		return plain.Count(nodes, "old pod") + " terminating"
 	}
 	return ""
-}
-
-// isOwn reports whether the nodes wait for something else than other nodes, whose reason says more.
-func (w Wait) isOwn() bool {
-	return !slices.Contains([]daemonset.Reason{
-		daemonset.BudgetExhausted, daemonset.AvailabilityShort, daemonset.OtherPodsFirst, daemonset.CanaryIncomplete, daemonset.LowerRanksFirst,
-		daemonset.TooManyUnavailable, daemonset.GroupLimitReached,
-	}, w.Reason)
 }
 
 func (w Wait) cause() string { return string(w.Reason) + " on " + plain.Count(w.Nodes, "node") }

@@ -1,6 +1,7 @@
 package status
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -14,15 +15,15 @@ import (
 // notes returns Report.Notes.
 func (e *evaluation) notes() []string {
 	r := &e.report
-	notes := []string{e.uncountedNote()} // it continues the counts
-	if r.Phase != Stalled {              // the changes of a stalled DaemonSet are in vain
-		notes = append(notes, strings.Join(e.changes(len(e.plan.Deletes)-r.Counts.Excluded), ", "))
+	notes := []string{e.uncountedNote(), e.leftOutNote()} // they continue the counts
+	if r.Phase == Progressing || r.Phase == Waiting {
+		notes = append(notes, e.changesNote())
 	}
 	notes = append(notes, e.lossText(), e.phaseNote())
 	if !strings.HasPrefix(r.MainCause, string(rollout.Rejected)) {
 		notes = append(notes, e.givenUpText())
 	}
-	notes = append(notes, e.exclusionNote(), e.lossAdvice(), e.oldPodsNote(), e.leftOutNote())
+	notes = append(notes, e.exclusionNote(), e.lossAdvice(), e.oldPodsNote())
 	for _, w := range e.warnings() {
 		if r.Rollout == nil || !strings.HasPrefix(w, invalidPolicy) { // the message of the rollout has the error too
 			notes = append(notes, w)
@@ -30,6 +31,15 @@ func (e *evaluation) notes() []string {
 	}
 	notes = append(notes, e.unobservedNote())
 	return slices.DeleteFunc(notes, func(note string) bool { return note == "" || note == r.MainCause })
+}
+
+// changesNote counts the pods that the plan changes, without those of lossText.
+func (e *evaluation) changesNote() string {
+	replaced := inspect.CountFunc(e.plan.Deletes, func(d daemonset.PodDelete) bool {
+		_, loses := slices.BinarySearch(e.losing, d.Node)
+		return !loses
+	})
+	return strings.Join(e.changes(replaced), ", ")
 }
 
 // lossText counts the nodes that lose the daemon. No number in the status of a DaemonSet shows them.
@@ -45,7 +55,7 @@ func (e *evaluation) lossAdvice() string {
 	if len(e.losing) == 0 || !e.rollingOut || e.plan.Rollout != nil && e.plan.Rollout.Stalled {
 		return ""
 	}
-	return "if these nodes need the daemon, undo the change of the pod template now"
+	return "if these nodes need the daemon, correct the pod template or undo its change"
 }
 
 // exclusionNote says why nodes lose their pods, or why no node is eligible.
@@ -64,7 +74,7 @@ func (e *evaluation) exclusionNote() string {
 func (e *evaluation) uncountedNote() string {
 	uncounted := map[string]bool{}
 	for _, p := range e.report.Problems {
-		if p.Node != "" && p.Next != "" && !e.onEligibleNode(p) {
+		if e.Nodes[p.Node] != nil && p.Next != "" && !e.onEligibleNode(p) {
 			uncounted[p.Node] = true
 		}
 	}
@@ -83,19 +93,26 @@ func (e *evaluation) oldPodsNote() string {
 	return "the new pod is available on " + plain.Count(nodes, "more node") + ", but the status counts the old pod until it is gone"
 }
 
-// leftOutNote says how long the left-out nodes have been down, because they have no problem that shows it.
+// leftOutNote counts the nodes that a complete update has left out. It says how long they have been down, because no problem shows that.
 func (e *evaluation) leftOutNote() string {
-	if e.report.Rollout == nil {
+	r := e.report.Rollout
+	if r == nil || len(r.LeftOut) == 0 {
 		return ""
 	}
 	var since []time.Time
-	for _, name := range e.report.Rollout.LeftOut {
+	for _, name := range r.LeftOut {
 		if outage := rollout.Outage(e.Nodes[name]); outage != nil {
 			since = append(since, outage.LastTransitionTime.Time)
 		}
 	}
-	if lasted := plain.ForUpTo(since, e.snapshot.Now); lasted != "" {
-		return plain.Count(len(since), "left-out node") + " down " + lasted
+	count := plain.Count(len(r.LeftOut), "node") + " left out"
+	switch lasted := plain.ForUpTo(since, e.snapshot.Now); {
+	case lasted != "" && len(since) == len(r.LeftOut):
+		return count + ", down " + lasted
+	case lasted != "":
+		return fmt.Sprintf("%s, %d of them down %s", count, len(since), lasted)
+	case e.report.Phase == Complete:
+		return count
 	}
 	return ""
 }

@@ -52,7 +52,9 @@ func Progress(r status.Report, o Options) string {
 	p.title(r)
 	p.bar(r.Counts)
 	for _, note := range r.Notes {
-		p.paragraph(cell{text: "note"}, note)
+		if note != inspect.GivenUp(r.Rollout) { // the rollout says that too
+			p.paragraph(cell{text: "note"}, note)
+		}
 	}
 	faults := slices.DeleteFunc(slices.Clone(r.Problems), func(f status.Problem) bool { return f.Next == "" && !f.Overdue })
 	p.problems(faults, r.At)

@@ -27,3 +27,8 @@ func TestEachFormatNamesLostNodes(t *testing.T) {
 		assert.Contains(t, dsplan(cluster, append(strings.Fields(command), "-f", "-")...).out, want, command)
 	}
 }
+
+func TestSimulateAdvisesABudgetForDeadNodes(t *testing.T) {
+	got := dsplan("", "simulate", "-f", "testdata/cases/I30-dead-node-consumes-maxunavailable.yaml", "-now", noon)
+	assert.Regexp(t, `(?m)^cause +NodeDown on .*\nnext +.*raise maxUnavailable to 2`, got.out)
+}

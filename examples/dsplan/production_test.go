@@ -50,3 +50,8 @@ func TestProductionAnnotation(t *testing.T) {
 	got = dsplan(dump, "status", "-f", "-", "-now", "2026-03-10T12:00:00Z", "-policy", write(t, "other.yaml", "paused: true")[0]).out
 	assert.NotContains(t, got, "production", "the flag takes precedence")
 }
+
+func TestProductionIsExplainedOnce(t *testing.T) {
+	got := dsplan("", "status", "-f", fleet, "-now", "dump", "-policy", "production")
+	assert.Equal(t, [2]int{3, 1}, [2]int{strings.Count(got.out, "policy: production"), strings.Count(got.out, "stands for")})
+}

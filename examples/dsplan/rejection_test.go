@@ -146,7 +146,7 @@ func essentials(out string) string {
 func TestSimulateKeepSpec(t *testing.T) {
 	got := dsplan("", "simulate", "-f", "testdata/policies/cluster.yaml", "-policy", "production", "-stuck", "1")
 	assert.Equal(t, 1, got.status)
-	assert.Regexp(t, `outcome +RolledBack after 5m\d+s: 0 of 12 nodes complete, but the template is rejected`, got.out)
+	assert.Regexp(t, `outcome +RolledBack after 5m\d+s: the template is rejected\n(?s).*0 of 12 nodes complete`, got.out)
 	assert.Regexp(t, `rollback +The pods return to the stable revision 766f7784bd. The template stays, and its revision \w+ stays rejected`, got.out)
 	assert.Contains(t, got.out, "audit      passed")
 }

@@ -37,7 +37,7 @@ func (s *Shown) Add(node, next string, isDown bool) { //nolint:revive // a fact 
 func Brief(a *rollout.Account, message string, shown Shown) string {
 	s, text := &Situation{Account: *a, Rules: &rollout.Rules{}}, draft(message)
 	lasting, transient := s.leftOutMessage()
-	text.remove(lasting, transient, patchesPods, surgesPods, replacesPods)
+	text.remove(lasting, transient, isComplete, patchesPods, surgesPods, replacesPods)
 	if strings.HasPrefix(shown.Cause, BakingUntil) {
 		text.remove(s.bakingMessage())
 	}

@@ -69,3 +69,12 @@ func RolloutExplains(r *daemonset.Rollout, reason daemonset.Reason) bool {
 func WhyLeftOut(r *daemonset.Rollout, reason rollout.Reason) string {
 	return advice.WhyLeftOut(&r.Account, reason)
 }
+
+// MainWait returns the first wait that is no consequence of other waits, or else the first one. The list must not be empty.
+func MainWait[W any](waits []W, reasonOf func(W) daemonset.Reason) W {
+	consequences := []daemonset.Reason{
+		"", daemonset.BudgetExhausted, daemonset.AvailabilityShort, daemonset.OtherPodsFirst, daemonset.CanaryIncomplete, daemonset.LowerRanksFirst,
+		daemonset.GroupLimitReached, daemonset.TooManyUnavailable, daemonset.PartitionReached,
+	}
+	return waits[max(0, slices.IndexFunc(waits, func(w W) bool { return !slices.Contains(consequences, reasonOf(w)) }))]
+}

@@ -64,27 +64,18 @@ func IsTolerated(r *daemonset.Rollout, node string) bool {
 	return r != nil && slices.Contains([]rollout.Reason{rollout.Sick, rollout.Tolerated, rollout.NodeNew, rollout.NodeRemoved}, r.WhyLeftOut(node))
 }
 
-// LosingNodes returns the sorted nodes that must not run the pod, and whose pods are being deleted. The plan needs its node reports.
-func LosingNodes(p *daemonset.Plan) (nodes []string) {
+// LosingNodes is like [daemonset.Plan.LostNodes], but includes the excluded nodes whose pods are already terminating, or
+// are deleted by the controller beside steering.
+func LosingNodes(p *daemonset.Plan) []string {
+	nodes, steered := p.LostNodes(), p.Rollout != nil && p.Rollout.Steered
+	stays := func(pod daemonset.PodReport) bool { return pod.State != daemonset.Terminating && !steered }
 	for i := range p.Nodes {
-		if n := &p.Nodes[i]; n.Placement.Decision == placement.Exclude && len(n.Pods) > 0 && !keepsPod(p, n) {
+		if n := &p.Nodes[i]; n.Placement.Decision == placement.Exclude && len(n.Pods) > 0 && !slices.ContainsFunc(n.Pods, stays) {
 			nodes = append(nodes, n.Name)
 		}
 	}
-	return nodes
-}
-
-// keepsPod reports whether keepStable keeps a pod on an excluded node.
-func keepsPod(p *daemonset.Plan, n *daemonset.NodeReport) bool {
-	switch {
-	case p.Reason != "": // nothing is planned
-		return true
-	case p.Rollout == nil, p.Rollout.Steered:
-		return false
-	case n.Reason == daemonset.NodeUnsuitable, n.Reason == daemonset.BurstExceeded:
-		return false
-	}
-	return slices.ContainsFunc(n.Pods, func(pod daemonset.PodReport) bool { return pod.State != daemonset.Terminating })
+	slices.Sort(nodes)
+	return slices.Compact(nodes)
 }
 
 // Account returns a copy of the rollout status for people; nil without one. It calls no node left out that loses its pod.

@@ -12,6 +12,9 @@ import (
 
 const word = "production"
 
+// ShortNote is for an output that already has a [Note].
+const ShortNote = "policy: " + word + "\n"
+
 // Read returns up to limit bytes of the policy that a flag names. "-" is the standard input. A file takes precedence over the word.
 func Read(name string, stdin io.Reader, limit int64) ([]byte, error) {
 	_, linkErr := os.Lstat(name) // so that a broken link counts as an unreadable file

@@ -84,7 +84,7 @@ func TestNextStepIsForThisCluster(t *testing.T) {
 			[]change{use("{steps: [1], analysis: external}"), annotate(rollout.OrderAnnotation, "x")},
 			`An order is ignored, .* If they work, run: kubectl dsplan verdict `,
 		},
-		{"wrong verdict", updated, []change{use("{steps: [1], analysis: external}"), failed}, `wrong, run: kubectl dsplan verdict --namespace demo agent passed \S+ --kubeconfig=\S+ next `},
+		{"wrong verdict", updated, []change{use("{steps: [1], analysis: external}"), failed}, `wrong, run: kubectl dsplan verdict --namespace demo agent passed \S+ --kubeconfig=\S+ wait `},
 		{"undo", outdated, []change{use("{steps: [1]}")}, `or run: kubectl dsplan abort --namespace demo agent \w+ --kubeconfig=\S+$`},
 		{
 			"undo without a stable revision",
@@ -94,12 +94,12 @@ func TestNextStepIsForThisCluster(t *testing.T) {
 		},
 		{"stored abort of an earlier revision", updated, []change{stored("Updating", "It fails. If so, run: kubectl dsplan abort --namespace demo agent old")}, `agent old --kubeconfig=\S+$`},
 		{"stored undo", updated, []change{stored("CanaryIncomplete", "They wait. If not, run: "+undo)}, `not, run: kubectl dsplan abort --namespace demo agent \w+ --kubeconfig=\S+$`},
-		{"retry", moment{template: "v2", pods: "v1 v1", rejected: "v2"}, nil, `template. A rollout undo needs --to-revision=\d. To try this one again, run: kubectl dsplan retry --namespace demo agent \w+ --kubeconfig=\S+$`},
+		{"retry", moment{template: "v2", pods: "v1 v1", rejected: "v2"}, nil, `template. A rollout undo needs --to-revision=\d. next To try this one again, run: kubectl dsplan retry --namespace demo agent \w+ --kubeconfig=\S+$`},
 		{
 			"odd name",
 			moment{template: "v2", pods: "v2 v1 v1"},
 			[]change{use("{skipDownNodes: true}"), annotate(policy.PausedAnnotation, "true"), oddNode},
-			`left out: run: kubectl annotate x \(NodeDown\). The update is paused by .* or run: kubectl dsplan resume --namespace demo agent \w+ --kubeconfig=\S+$`,
+			`left out NodeDown 1 node run: kubectl annotate x rollout The update is paused by .* or run: kubectl dsplan resume --namespace demo agent \w+ --kubeconfig=\S+$`,
 		},
 		{"stored step", updated, []change{stored("Paused", "The update is paused. "+lookalike)}, `run: kubectl dsplan resume --namespace demo agent \w+ --kubeconfig=\S+$`},
 		{"stored words of a user", updated, []change{stored("InvalidPolicy", "It is invalid. "+lookalike)}, lookalike + "$"},

@@ -130,7 +130,7 @@ func TestStatusOfReleaseThatIsGivenUp(t *testing.T) {
 		{
 			"the watch begins on the way back", watch,
 			[]moment{{template: "v1", pods: "v2 v1", rejected: "v2", undone: "v2"}, goneBack},
-			`is rejected until a retry. The update is complete`, 0,
+			`Complete: Revision \w+ is rejected until a retry`, 0,
 		},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

@@ -38,9 +38,14 @@ func (r *run) policyWarnings(name string, o daemonset.Objects) (lines string) {
 	return lines
 }
 
-// policyNote returns a line with the fields of the policy, if the policy is a word.
+// policyNote returns a line with the fields of the policy, if the policy is a word. After the first such line, it only names the word.
 func (r *run) policyNote(ds *appsv1.DaemonSet) string {
-	return policyword.Note(cmp.Or(r.policyText, ds.Annotations[policy.Annotation]))
+	note := policyword.Note(cmp.Or(r.policyText, ds.Annotations[policy.Annotation]))
+	if note != "" && r.explainedWord {
+		return policyword.ShortNote
+	}
+	r.explainedWord = r.explainedWord || note != ""
+	return note
 }
 
 // readPolicy reads the policy that the flag -policy names.

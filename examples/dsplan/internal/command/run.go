@@ -24,6 +24,8 @@ type run struct {
 	asYAML   bool // printJSON converts its output
 	color    bool // summaries have colors
 
+	explainedWord bool // see policyNote
+
 	outWidth, errWidth int      // of the terminals; zero for a file or a pipe
 	notes              []string // about the input; they wait for check, which can put them into one line
 	reportNoTime       func()   // nil unless "-now dump" has found no time

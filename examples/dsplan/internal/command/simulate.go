@@ -129,7 +129,7 @@ func (s *simulation) printResult(ds dump.DaemonSet, result simulate.Result) {
 	case jsonOutput:
 		s.printJSON(simulationJSON{DaemonSet: name, Result: result, Capacity: result.Capacity, Lost: result.Lost})
 	default:
-		s.printText(name, simulate.Report(result)+s.conclusion(result)+s.policyNote(ds.Objects.DaemonSet)+note+timeline(result))
+		s.printText(name, simulate.Report(result)+s.outage(result)+s.conclusion(result)+s.policyNote(ds.Objects.DaemonSet)+note+timeline(result))
 	}
 }
 
@@ -153,4 +153,18 @@ func (s *simulation) conclusion(r simulate.Result) string {
 		return ""
 	}
 	return simulate.Conclusion(r)
+}
+
+// outage returns the lines about nodes that are down, if only they keep the update from continuing.
+func (s *simulation) outage(r simulate.Result) string {
+	if r.Outcome != simulate.Stalled {
+		return ""
+	}
+	report, _ := status.FromSnapshot(r.Final, status.Options{Plan: s.options.Plan}) // the simulation has planned this snapshot
+	for _, w := range report.Waits {
+		if w.Next != "" {
+			return "cause      " + oneLine(report.MainCause) + "\nnext       " + w.Next + "\n"
+		}
+	}
+	return ""
 }
