@@ -69,7 +69,7 @@ func (t *groupText) isSingle() bool { return len(t.Nodes) == 1 }
 
 func (t *groupText) write(lines *plain.Lines) {
 	e := &t.Explanation
-	points := slices.Concat(t.faults, t.changes(), t.findings(), t.rolloutPoints())
+	points := slices.Concat(t.faults, t.actions(), t.waits(), t.findings(), t.rolloutPoints())
 	title, main := t.subject()+": "+e.state(), slices.IndexFunc(points, func(p point) bool { return !p.isLocal })
 	if main >= 0 && plain.Fits(title+"; "+points[main].head) {
 		title += "; " + points[main].head
@@ -156,8 +156,8 @@ func (t *groupText) findings() (points []point) {
 // announcement matches the sentence of a meaning that only repeats the action.
 var announcement = regexp.MustCompile(`^The controller (creates|deletes|patches) [^.]* now\. ?`)
 
-// changes returns what the plan does on the nodes, or why they wait.
-func (t *groupText) changes() (points []point) {
+// actions returns what the plan does on the nodes.
+func (t *groupText) actions() (points []point) {
 	e := &t.Explanation
 	for _, a := range e.Actions {
 		head := map[Verb]string{CreatePod: "creating a pod", DeletePod: "deleting the pod", PatchPod: "patching the pod"}[a.Verb]
@@ -166,6 +166,12 @@ func (t *groupText) changes() (points []point) {
 		}
 		points = append(points, point{head: head + ": " + string(a.Reason), details: []string{plain.Words(a.Why.Means, announcement.ReplaceAllString(a.Why.Next, ""))}})
 	}
+	return points
+}
+
+// waits returns why the nodes wait or need no change, and their update method.
+func (t *groupText) waits() (points []point) {
+	e := &t.Explanation
 	switch {
 	case e.Waits() && t.isRetold(e.Reason):
 	case e.Waits():

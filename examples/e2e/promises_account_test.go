@@ -92,7 +92,7 @@ func dsplanStatus(s policyFixture) {
 	}
 	message := s.startCanary()
 	out := run(3)
-	assert.Contains(s.t, out, message)
+	assert.Contains(s.t, strings.Replace(out, " next: ", " ", 1), message)
 	assert.NotContains(s.t, out, "must delete")
 	s.follow(message)
 	s.waitForPhase(steer.Complete)

@@ -18,14 +18,8 @@ func (p Pull) message() string {
 		return ""
 	}
 	start, end := p.frame()
-	switch p.State {
-	case rollout.PullFailing:
-		return start + p.Image + " (" + p.Cause + end
-	case rollout.PullRejected:
-		return start + p.Cause + end
-	default:
-		return start + end
-	}
+	details := map[rollout.PullState]string{rollout.PullFailing: p.Image + " (" + p.Cause, rollout.PullRejected: p.Cause}
+	return start + details[p.State] + end
 }
 
 // frame returns the words of the message before and after its details.
