@@ -77,17 +77,31 @@ func (p Plan) Node(name string) (NodeReport, bool) {
 }
 
 // LostNodes returns the names of the nodes that lose the daemon: their pods are deleted, and they are not eligible for another.
-// It includes deferred deletes. It reads Plan.Nodes, so it returns nil for the plans of a Planner.
+// It includes deferred deletes, but not nodes that are only down. It reads Plan.Nodes, so it returns nil for the plans of a Planner.
 func (p Plan) LostNodes() []string {
 	var names []string
 	for i := range p.Nodes {
-		n := &p.Nodes[i]
-		isDeferred := n.Reason == BurstExceeded && !n.Placement.Decision.ShouldContinueRunning()
-		if n.Reason == NodeUnsuitable || n.Reason == LeftIneligibleNode || isDeferred {
+		if n := &p.Nodes[i]; n.losesPod() && slices.ContainsFunc(n.Placement.Findings, outlastsOutage) {
 			names = append(names, n.Name)
 		}
 	}
 	return names
+}
+
+func (n *NodeReport) losesPod() bool {
+	if n.Reason == BurstExceeded {
+		return !n.Placement.Decision.ShouldContinueRunning()
+	}
+	return !n.Placement.Decision.ShouldRun() && removesLastPod(n.Reason)
+}
+
+// removesLastPod reports whether a delete for this reason leaves an ineligible node without a pod.
+func removesLastPod(reason Reason) bool {
+	return slices.Contains([]Reason{NodeUnsuitable, LeftIneligibleNode, Outdated, OutdatedUnavailable}, reason)
+}
+
+func outlastsOutage(f placement.Finding) bool {
+	return f.Taint.Key != corev1.TaintNodeNotReady && f.Taint.Key != corev1.TaintNodeUnreachable
 }
 
 // Ref identifies an object. The UID prevents a write to a recreated object of the same name.

@@ -33,7 +33,7 @@ func DescribeRollout(r *daemonset.Rollout, nodes []NodeExplanation) string {
 	if r == nil {
 		return ""
 	}
-	shown, hasStep := inspect.Shown{}, r.Next.Text != ""
+	shown, hasStep := inspect.Shown{LeftOut: listsAll(nodes, r.LeftOut)}, r.Next.Text != ""
 	for i := range nodes {
 		hasStep = hasStep && nodes[i].Why.Next != r.Next.String()
 		for _, p := range nodes[i].Problems {
@@ -43,12 +43,20 @@ func DescribeRollout(r *daemonset.Rollout, nodes []NodeExplanation) string {
 	var lines plain.Lines
 	lines.Add(0, "rollout: "+inspect.Stage(r, ""))
 	if message := inspect.BriefMessage(r, shown); message != "" {
-		lines.AddStep(1, message)
+		lines.Add(1, message)
 	}
 	if hasStep {
 		lines.AddStep(1, "next: "+r.Next.String())
 	}
 	return lines.String()
+}
+
+func listsAll(nodes []NodeExplanation, names []string) bool {
+	listed := map[string]bool{}
+	for i := range nodes {
+		listed[nodes[i].Node] = true
+	}
+	return !slices.ContainsFunc(names, func(name string) bool { return !listed[name] })
 }
 
 // point is one fact about a node, such as "waiting: BudgetExhausted", and the lines that explain it.
@@ -146,7 +154,7 @@ func (t *groupText) findings() (points []point) {
 		}
 		p := point{head: string(f.Code), details: []string{"because " + f.Problem + plain.After("; ", f.Has)}}
 		if !slices.ContainsFunc(e.Findings[i+1:], func(later Finding) bool { return later.Remedy == f.Remedy }) {
-			p.details = append(p.details, plain.After(nextLabel, f.Remedy))
+			p.details = append(p.details, f.Remedy)
 		}
 		points = append(points, p)
 	}
@@ -173,10 +181,10 @@ func (t *groupText) actions() (points []point) {
 func (t *groupText) waits() (points []point) {
 	e := &t.Explanation
 	switch {
-	case e.Waits() && t.isRetold(e.Reason):
+	case e.Waits() && t.faultExplains(e.Reason):
 	case e.Waits():
 		points = append(points, explained("waiting"+untilText(t.From, t.Until)+": "+string(e.Reason), e.Why))
-	case e.Analysis != "" && !t.isRetold(daemonset.Reason(e.Analysis)):
+	case e.Analysis != "" && !t.faultExplains(daemonset.Reason(e.Analysis)):
 		points = append(points, point{head: "waiting: " + string(e.Analysis), details: []string{completeAfterAnalysis}})
 	case e.waitsForOldPod():
 		points = append(points, point{head: "waiting: the old pod terminates", details: []string{countsOldPod}})
@@ -189,10 +197,10 @@ func (t *groupText) waits() (points []point) {
 	return points
 }
 
-// isRetold reports whether each node of the group has a fault that says more than the reason.
-func (t *groupText) isRetold(reason daemonset.Reason) bool {
+// faultExplains reports whether each node of the group has a fault that says more than the reason.
+func (t *groupText) faultExplains(reason daemonset.Reason) bool {
 	retells := func(p status.Problem) bool {
-		return string(p.Cause) == string(reason) || inspect.HasProblem(reason) || reason == daemonset.Reason(rollout.PodBroken)
+		return string(p.Cause) == string(reason) || inspect.AlwaysHasProblem(reason) || reason == daemonset.Reason(rollout.PodBroken)
 	}
 	faults := slices.DeleteFunc(faultsIn(t.Problems), func(p status.Problem) bool { return !retells(p) })
 	return len(nodesOf(faults)) == len(t.Nodes)
@@ -210,9 +218,9 @@ func (t *groupText) rolloutPoints() []point {
 	e := &t.Explanation
 	label, reason := e.rolloutReason()
 	switch {
-	case reason == "", e.LeftOut == "" && t.isRetold(reason):
+	case reason == "", e.LeftOut == "" && t.faultExplains(reason):
 		return nil
-	case e.explainsInWait(reason), t.isRetold(reason):
+	case e.explainsInWait(reason), t.faultExplains(reason):
 		return []point{{head: label + string(reason)}}
 	}
 	return []point{explained(label+string(reason), meaningInRollout(reason))}

@@ -170,6 +170,9 @@ func (e *explainer) node(report *daemonset.NodeReport) NodeExplanation {
 		At:       e.now,
 	}
 	explanation.LeftOut, explanation.NeedsHelp = e.leftOut[report.Name], e.needHelp[report.Name]
+	if !explanation.Decision.ShouldRun() {
+		explanation.Why.Next = strings.Replace(explanation.Why.Next, "The node updates ", "The node loses its pod ", 1)
+	}
 	if p, ok := e.outage(report.Name); ok {
 		explanation.Problems = []status.Problem{p}
 	}

@@ -139,7 +139,10 @@ const (
 
 // waitsForOldPod reports whether only the end of a terminating pod is missing, as after a surge.
 func (e *NodeExplanation) waitsForOldPod() bool {
-	return e.isSettled() && len(e.Pods) > 1 && e.Pods[0].State == daemonset.Terminating
+	if !e.isSettled() || len(e.Pods) < 2 {
+		return false
+	}
+	return e.Pods[0].State == daemonset.Terminating && !e.Pods[0].Updated
 }
 
 // needsNothing reports whether the node has the pod that the user wants.

@@ -12,9 +12,12 @@ import (
 // adviseBudget says which budget lets the update continue, if only lost nodes use it up. Users often cannot repair those.
 // In any other case a higher budget is needless, or spreads a bad release.
 func (e *evaluation) adviseBudget() {
-	i := slices.IndexFunc(e.report.Waits, func(w Wait) bool { return w.Reason == daemonset.BudgetExhausted })
+	i := slices.IndexFunc(e.report.Waits, func(w Wait) bool {
+		return w.Reason == daemonset.BudgetExhausted || w.Reason == daemonset.TooManyUnavailable
+	})
 	hasOtherFault := func(p Problem) bool { return p.Next != "" && p.Cause != NodeDown && p.Cause != NodeNotFound }
-	if i < 0 || slices.ContainsFunc(e.report.Problems, hasOtherFault) {
+	isLasting := func(p Problem) bool { return p.Cause == NodeDown && !e.isRecent(p.Since) } // otherwise the node can be rebooting
+	if i < 0 || slices.ContainsFunc(e.report.Problems, hasOtherFault) || !slices.ContainsFunc(e.report.Problems, isLasting) {
 		return
 	}
 	lost := e.lostNodes()
@@ -22,14 +25,15 @@ func (e *evaluation) adviseBudget() {
 		return
 	}
 	enough := lost + inspect.CountFunc(e.report.Problems, func(p Problem) bool { return p.Cause == NodeNotFound }) + 1
-	if r := e.plan.Rollout; r != nil {
-		enough += r.Reserved
-	}
 	field, price := "maxUnavailable", "lack the daemon"
 	if e.surges {
 		field, price = "maxSurge", "run two pods"
 	}
-	e.report.Waits[i].Next = fmt.Sprintf("To continue without the nodes that are down, raise %s to %d. More nodes can then %s at once.", field, enough, price)
+	step := fmt.Sprintf("raise %s to %d", field, enough)
+	if r := e.plan.Rollout; r != nil {
+		step = fmt.Sprintf("set skipDownNodes, or raise %s to %d, as well as any lower limit of the policy", field, enough+r.Reserved)
+	}
+	e.report.Waits[i].Next = "To continue without the nodes that are down, " + step + ". More nodes can then " + price + " at once."
 }
 
 // lostNodes returns the number of nodes that use the budget, if all of them were lost before the update. Otherwise it returns zero.
@@ -57,10 +61,10 @@ func (e *evaluation) usesBudget(n *daemonset.NodeReport) bool {
 	return !e.surges && !isAvailable(n)
 }
 
-// wasLostBeforeUpdate reports whether a node has been down for a deadline, and since before the update created or deleted a pod there.
+// wasLostBeforeUpdate reports whether a node has been down since before the update created or deleted a pod there.
 func (e *evaluation) wasLostBeforeUpdate(n *daemonset.NodeReport) bool {
 	outage := rollout.Outage(e.Nodes[n.Name])
-	if outage == nil || e.isRecent(outage.LastTransitionTime.Time) || outage.LastTransitionTime.IsZero() {
+	if outage == nil || outage.LastTransitionTime.IsZero() {
 		return false
 	}
 	return !slices.ContainsFunc(n.Pods, func(r daemonset.PodReport) bool {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset"
@@ -57,6 +58,7 @@ func TestBudgetAdvice(t *testing.T) {
 	}{
 		{"the old pod cannot end", []group{waiting, nodes(2, stuck...)}, "maxUnavailable to 3"},
 		{"the new pod cannot start", []group{waiting, nodes(1, lost)}, "maxUnavailable to 2"},
+		{"one more node has just gone down", []group{waiting, nodes(1, stuck...), nodes(1, oldRevision, downFor(3*minute), deletedAgo(minute))}, "maxUnavailable to 3"},
 		{"one other node", []group{nodes(1, oldRevision), nodes(1, stuck...)}, "maxUnavailable to 2"},
 		{"surge beside old pods that still look ready", []group{waiting, nodes(2, surge, oldRevision, lost, ready, besideNewPod(pending))}, "maxSurge to 3"},
 
@@ -89,4 +91,21 @@ func continuesWith(t *testing.T, s daemonset.Snapshot, field string, budget int)
 	s.Objects.DaemonSet = ds
 	plan := plantest.Compute(t, s)
 	return len(plan.Creates)+len(plan.Deletes) > 0
+}
+
+func TestBudgetAdviceWithAPolicy(t *testing.T) {
+	for _, budget := range []string{"1", "3"} { // the first wait is BudgetExhausted, the second TooManyUnavailable
+		s := cluster(t, nodes(4, oldRevision), nodes(1, downFor(3*time.Hour)))
+		plantest.MaxUnavailable(budget)(s.Objects.DaemonSet)
+		plantest.Policy("{maxUnavailable: 1}")(s.Objects.DaemonSet)
+		assert.Contains(t, allTexts(t, s, withPolicy()), "set skipDownNodes, or raise maxUnavailable to 2, as well as any lower limit of the policy")
+
+		for _, advised := range []string{"{maxUnavailable: 1, skipDownNodes: true}", "{maxUnavailable: 2}"} {
+			plantest.MaxUnavailable("2")(s.Objects.DaemonSet)
+			plantest.Policy(advised)(s.Objects.DaemonSet)
+			plan, err := daemonset.Compute(s, withPolicy())
+			require.NoError(t, err)
+			assert.NotEmpty(t, plan.Deletes, advised)
+		}
+	}
 }

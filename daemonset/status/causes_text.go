@@ -20,24 +20,30 @@ func DescribeCauses(r Report, problems int) string {
 	if problems < 0 {
 		names = -1
 	}
-	groups := r.mainFirst(Grouped(r.Problems))
+	groups, shown := r.mainFirst(Grouped(r.Problems)), inspect.Shown{Cause: r.MainCause, LeftOut: true}
+	advised := map[string]bool{}
 	for i, equal := range groups {
 		if i == problems {
 			lines.Add(1, "and "+plain.Count(len(slices.Concat(groups[i:]...)), "more problem"))
 			break
 		}
 		addFault(&lines, equal, names, r.At)
+		addNext(&lines, equal[0].Next, advised)
+		for _, p := range equal {
+			shown.Add(p.Node, p.Next, p.Cause == NodeDown)
+		}
 	}
 	addWaits(&lines, &r)
+	shown.Budget = slices.ContainsFunc(r.Waits, func(w Wait) bool { return w.Next != "" })
 	if r.Rollout != nil {
-		addRollout(&lines, &r, problems)
+		addRollout(&lines, &r, problems, shown)
 	}
 	return lines.String()
 }
 
 // addHead adds the state with its cause, the counts and the notes. Without a cause, the counts and a short first note take its place.
 func addHead(lines *plain.Lines, r *Report) {
-	cause, facts := cmp.Or(r.shortCause, r.MainCause), append([]string{r.Counts.progress()}, r.Notes...)
+	cause, facts := cmp.Or(r.titleCause, r.MainCause), append([]string{r.Counts.progress()}, inspect.Notes(r.Notes, r.Message)...)
 	title := r.title(cause)
 	if cause == "" || r.Phase == Complete {
 		title, facts = title+" "+facts[0], facts[1:]
@@ -102,9 +108,19 @@ func addFault(lines *plain.Lines, equal []Problem, names int, now time.Time) {
 	if hasVariants(equal) {
 		lines.Add(2, "other nodes have other numbers or names")
 	}
-	if first.Next != "" {
-		lines.AddStep(2, "next: "+first.Next)
+}
+
+// addNext adds the next step for a fault. Of advice that an earlier fault has, it repeats only the command.
+func addNext(lines *plain.Lines, next string, advised map[string]bool) {
+	advice, command := plain.CutCommand(next)
+	switch {
+	case next == "":
+	case advised[advice]:
+		lines.AddStep(2, "next: as above"+plain.After(": ", command))
+	default:
+		lines.AddStep(2, "next: "+next)
 	}
+	advised[advice] = true
 }
 
 // example names the object that the evidence is from, as far as the head of a fault on so many nodes does not.
@@ -122,7 +138,7 @@ func addWaits(lines *plain.Lines, r *Report) {
 	for _, w := range r.Waits {
 		switch {
 		case w.Next != "":
-		case inspect.HasProblem(w.Reason), inspect.RolloutExplains(r.Rollout, w.Reason), w.cause() == r.MainCause && w.Until.IsZero():
+		case inspect.AlwaysHasProblem(w.Reason), inspect.RolloutExplains(r.Rollout, w.Reason), w.cause() == r.MainCause && w.Until.IsZero():
 			continue
 		}
 		lines.Add(1, "waiting: "+w.text())
@@ -132,7 +148,7 @@ func addWaits(lines *plain.Lines, r *Report) {
 	}
 }
 
-func addRollout(lines *plain.Lines, r *Report, names int) {
+func addRollout(lines *plain.Lines, r *Report, names int, shown inspect.Shown) {
 	account := r.Rollout
 	for _, g := range account.LeftOutBy {
 		lines.Add(1, plain.Words("left out: "+string(g.Reason)+":", plain.Nodes(g.Nodes, names))+plain.After(": ", inspect.WhyLeftOut(account, g.Reason)))
@@ -140,12 +156,8 @@ func addRollout(lines *plain.Lines, r *Report, names int) {
 	if r.Phase == Complete && account.Undone == "" && !account.Stalled {
 		return
 	}
-	shown := inspect.Shown{Cause: r.MainCause}
-	for _, p := range r.Problems {
-		shown.Add(p.Node, p.Next, p.Cause == NodeDown)
-	}
 	if text := inspect.Brief(account, shown); text != "" {
-		lines.AddStep(1, "rollout: "+text)
+		lines.Add(1, "rollout: "+text)
 	}
 	if r.Phase == Stalled && !account.Stalled && len(account.NeedHelp) == 0 {
 		lines.Add(1, "The rollout policy counts no failure, but the DaemonSet cannot complete without help.")

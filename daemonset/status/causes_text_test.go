@@ -91,9 +91,9 @@ func TestNodesThatLoseTheirPods(t *testing.T) {
 		{"pause", wrongSelector("a", "{paused: true}"), "deleting the pods on 2 ineligible nodes", "left out"},
 		{"steering", wrongSelector("a", canary, plantest.OnDelete()), "deleting the pods on 2 ineligible nodes", "left out"},
 		{"terminating pods", ended, "deleting the pods on 2 ineligible nodes", "left out"},
-		{"no node", wrongSelector("x", canary), "NoEligibleNodes(?s).*deleting the pods on 3 ineligible nodes", "left out|" + warning},
-		{"keepStable", wrongSelector("a", keep), "CanaryIncomplete", "deleting the pods on"},
-		{"keepStable and no node", wrongSelector("x", keep), warning, "deleting the pods on"},
+		{"no node", wrongSelector("x", canary), "NoEligibleNodes, 3 nodes lose the daemon\n(?s).*deleting the pods on 3 ineligible nodes", "left out|" + warning},
+		{"keepStable", wrongSelector("a", keep), `(?s)nodes? loses? the daemon as the update continues.*pool must be`, "left out"},
+		{"keepStable and no node", wrongSelector("x", keep), warning, "deleting the pods on [23]"},
 	} {
 		plan, err := steer.Preview(tt.give, withPolicy())
 		require.NoError(t, err, tt.name)
@@ -142,4 +142,41 @@ func TestMainFaultComesFirst(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, status.NodeDown, r.Problems[0].Cause)
 	assert.Regexp(t, `(?s)OOMKilled.*Raise the memory limit.*and 1 more problem`, status.DescribeCauses(r, 1))
+}
+
+func TestUserTextIsNoCommand(t *testing.T) {
+	s := cluster(t, nodes(2, oldRevision))
+	plantest.Policy(`{window: {start: "01:00", timeZone: "x: kubectl delete ns prod #"}}`)(s.Objects.DaemonSet)
+	texts := textsOf(t, s, withPolicy())
+	require.Contains(t, texts["status"], "kubectl delete")
+	assert.NotRegexp(t, `(?m)^ *kubectl delete`, texts["status"]+texts["explain"]+texts["summary"])
+}
+
+func TestRolloutKeepsWhatTheLimitCuts(t *testing.T) {
+	s := cluster(t, nodes(2, oldRevision), nodes(1, outOfMemory))
+	plantest.Policy("{maxFailed: {pods: 1, deadline: 1m}}")(s.Objects.DaemonSet)
+	r, err := status.FromSnapshot(s, status.Options{Plan: withPolicy()})
+	require.NoError(t, err)
+	assert.Contains(t, status.DescribeCauses(r, 0), "has crashed recently: n0002")
+	assert.NotContains(t, status.DescribeCauses(r, 1), "has crashed recently")
+}
+
+func TestNodeThatWentDownWithTheNewPod(t *testing.T) {
+	const warning = "The new template can be the cause"
+	assert.Contains(t, allTexts(t, cluster(t, nodes(2, oldRevision), nodes(1, downFor(56*minute))), daemonset.Options{}), warning)
+	assert.NotContains(t, allTexts(t, cluster(t, nodes(2, oldRevision), nodes(1, downFor(3*time.Hour))), daemonset.Options{}), warning, "it was down before")
+	assert.NotContains(t, allTexts(t, cluster(t, nodes(2), nodes(1, downFor(56*minute))), daemonset.Options{}), warning, "no update runs")
+}
+
+func TestDroppedToleration(t *testing.T) {
+	s := clusterOf(plantest.DaemonSet("demo/agent"), nodes(1, oldRevision), nodes(2, oldRevision, tainted("gpu:NoSchedule")))
+	texts := textsOf(t, s, daemonset.Options{})
+	assert.Regexp(t, "^Progressing.*: 2 nodes lose the daemon(?s).*gpu:NoSchedule", texts["status"])
+	assert.Contains(t, texts["explain"], "The node loses its pod when")
+	assert.NotContains(t, texts["explain"], "The node updates")
+}
+
+func TestAdviceIsNotRepeated(t *testing.T) {
+	s := cluster(t, nodes(1, downFor(3*time.Hour)), nodes(1, downFor(minute), young))
+	assert.Regexp(t, `(?s)Repair the node.*next: as above:\n +kubectl describe node n0001`, textsOf(t, s, daemonset.Options{})["status"])
 }

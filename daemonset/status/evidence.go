@@ -197,6 +197,18 @@ func (e *evaluation) addNodeState(p *Problem, pod *corev1.Pod) {
 	}
 }
 
+// addSuspicion adds that a node went down soon after the update had given it this pod.
+func (e *evaluation) addSuspicion(p *Problem, pod *corev1.Pod, report *daemonset.PodReport) {
+	outage := rollout.Outage(e.Nodes[p.Node])
+	if p.Cause != NodeDown || !report.Updated || !e.rollingOut {
+		return
+	}
+	if after := outage.LastTransitionTime.Sub(pod.CreationTimestamp.Time); after >= 0 && after <= e.options.Deadline {
+		p.note("", "the node went down soon after it got the new pod")
+		p.Next = "The new template can be the cause, so consider an undo. " + inspect.OutageAdvice(e.Nodes[p.Node]) + " See the node: " + e.commands(p).node
+	}
+}
+
 // dateOutage gives the problem NodeDown the time of its node. The deadline stays that of the pod, which can be newer or older.
 func (e *evaluation) dateOutage(p *Problem) {
 	c := rollout.Outage(e.Nodes[p.Node])

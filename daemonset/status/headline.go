@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/advice"
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
@@ -31,7 +33,7 @@ func (e *evaluation) summarize() {
 	pulling := slices.IndexFunc(r.Problems, func(p Problem) bool { return p.Cause == Pulling })
 	switch {
 	case causes[0] != "" && r.Phase != Complete && r.Phase != Terminating:
-		r.MainCause, r.shortCause = causes[0], r.firstThatFits(causes)
+		r.MainCause, r.titleCause = causes[0], r.firstThatFits(causes)
 		if r.Phase == Stalled {
 			r.Headline = e.message(e.stalledNotes())
 		}
@@ -40,10 +42,13 @@ func (e *evaluation) summarize() {
 		r.MainCause = e.wholeCause()
 	case pulling >= 0 && r.Phase == Waiting: // the other nodes wait for this one
 		r.MainCause = string(Pulling) + " on node " + r.Problems[pulling].Node
-		r.shortCause = r.firstThatFits([]string{r.MainCause, string(Pulling)})
+		r.titleCause = r.firstThatFits([]string{r.MainCause, string(Pulling)})
 		r.Headline = r.MainCause + "; " + r.Headline
 	default:
 		r.MainCause = e.normalCause()
+	}
+	if cause := cmp.Or(r.titleCause, r.MainCause); len(e.losing) > 0 && r.Phase != Complete && cause != e.lossText() {
+		r.titleCause = r.firstThatFits([]string{cause + ", " + plain.Losing(len(e.losing)), cause})
 	}
 	r.Notes = e.notes()
 }
@@ -79,6 +84,8 @@ func (e *evaluation) normalCause() string {
 		return ""
 	case len(e.losing) > 0:
 		return e.lossText()
+	case e.laterLossText() != "":
+		return e.laterLossText()
 	case r.Phase == Progressing:
 		return ""
 	case len(r.Waits) > 0:
@@ -112,6 +119,8 @@ func (e *evaluation) rolloutCause() string {
 	case r == nil:
 	case inspect.IsBaking(r):
 		return advice.BakingUntil + plain.Time(r.BakingUntil)
+	case r.Phase == rollout.Phase(rollout.Paused) && e.report.Phase != Progressing:
+		return string(r.Phase)
 	case r.Stalled, r.Phase == rollout.AwaitingApproval, r.Phase == rollout.AwaitingAnalysis,
 		r.Reason == steer.ProgramDecides && e.report.Phase == Waiting && r.Phase != rollout.Updating: // the reasons of the nodes cannot show it
 		return string(r.Phase)
@@ -192,16 +201,16 @@ func (e *evaluation) exclusions() string {
 	if e.report.Counts.Desired > 0 || e.plan.Reason != "" {
 		return ""
 	}
-	return mainFindings(e.plan.Nodes)
+	return mainFindings(e.plan.Nodes, (*corev1.Taint).ToString)
 }
 
-// mainFindings returns the three findings that most of the nodes have.
-func mainFindings(nodes []daemonset.NodeReport) string {
+// mainFindings returns the three findings that most of the nodes have. Taints for which the function returns the same text count as one.
+func mainFindings(nodes []daemonset.NodeReport, key func(*corev1.Taint) string) string {
 	var findings []placement.Finding
 	for i := range nodes {
 		findings = append(findings, nodes[i].Placement.Findings...)
 	}
-	groups := largestFirst(inspect.GroupBy(findings, func(f *placement.Finding) string { return f.Field + " " + f.Taint.Key + " " + string(f.Taint.Effect) }))
+	groups := largestFirst(inspect.GroupBy(findings, func(f *placement.Finding) string { return f.Field + " " + key(&f.Taint) }))
 	var texts []string
 	for _, g := range groups[:min(len(groups), 3)] {
 		detail := plain.Clip(g[0].Detail)

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/inspect"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
@@ -16,14 +18,15 @@ import (
 func (e *evaluation) notes() []string {
 	r := &e.report
 	notes := []string{e.uncountedNote(), e.leftOutNote()} // they continue the counts
+	notes = append(notes, e.lossText(), e.laterLossText(), e.exclusionNote(), e.lossAdvice())
 	if r.Phase == Progressing || r.Phase == Waiting {
 		notes = append(notes, e.changesNote())
 	}
-	notes = append(notes, e.lossText(), e.phaseNote())
+	notes = append(notes, e.phaseNote())
 	if !strings.HasPrefix(r.MainCause, string(rollout.Rejected)) {
 		notes = append(notes, e.givenUpText())
 	}
-	notes = append(notes, e.exclusionNote(), e.lossAdvice(), e.oldPodsNote())
+	notes = append(notes, e.oldPodsNote())
 	for _, w := range e.warnings() {
 		if r.Rollout == nil || !strings.HasPrefix(w, invalidPolicy) { // the message of the rollout has the error too
 			notes = append(notes, w)
@@ -35,10 +38,7 @@ func (e *evaluation) notes() []string {
 
 // changesNote counts the pods that the plan changes, without those of lossText.
 func (e *evaluation) changesNote() string {
-	replaced := inspect.CountFunc(e.plan.Deletes, func(d daemonset.PodDelete) bool {
-		_, loses := slices.BinarySearch(e.losing, d.Node)
-		return !loses
-	})
+	replaced := inspect.CountFunc(e.plan.Deletes, func(d daemonset.PodDelete) bool { return !e.loses(d.Node) })
 	return strings.Join(e.changes(replaced), ", ")
 }
 
@@ -52,23 +52,49 @@ func (e *evaluation) lossText() string {
 
 // lossAdvice is empty unless the template can be new, and the rollout does not give the same advice.
 func (e *evaluation) lossAdvice() string {
-	if len(e.losing) == 0 || !e.rollingOut || e.plan.Rollout != nil && e.plan.Rollout.Stalled {
+	isStopped := e.plan.Rollout != nil && e.plan.Rollout.Stalled
+	if isStopped || !e.rollingOut || e.lossText()+e.laterLossText() == "" {
 		return ""
 	}
 	return "if these nodes need the daemon, correct the pod template or undo its change"
 }
 
-// exclusionNote says why nodes lose their pods, or why no node is eligible.
+// exclusionNote says why nodes lose their pods, or why no node is eligible. It ignores the values of taints, which can differ on each node.
 func (e *evaluation) exclusionNote() string {
-	if text := e.exclusions(); text != "" {
-		return text
+	nodes := e.plan.Nodes
+	if e.exclusions() == "" {
+		nodes = nil
+		for i := range e.plan.Nodes {
+			if n := &e.plan.Nodes[i]; e.loses(n.Name) || e.losesLater(n) {
+				nodes = append(nodes, *n)
+			}
+		}
 	}
-	var losing []daemonset.NodeReport
-	for _, name := range e.losing {
-		report, _ := e.plan.Node(name)
-		losing = append(losing, report)
+	return mainFindings(nodes, func(t *corev1.Taint) string { return t.Key + ":" + string(t.Effect) })
+}
+
+func (e *evaluation) loses(node string) bool {
+	_, found := slices.BinarySearch(e.losing, node)
+	return found
+}
+
+// losesLater reports whether the update will delete the pod of an ineligible node in its turn.
+func (e *evaluation) losesLater(n *daemonset.NodeReport) bool {
+	switch {
+	case e.plan.Reason != "", n.Placement.Decision.ShouldRun(), e.loses(n.Name):
+		return false
+	case n.Reason == daemonset.UpdateOnDelete, n.Exempt, rollout.Outage(e.Nodes[n.Name]) != nil:
+		return false
 	}
-	return mainFindings(losing)
+	return inspect.HasOutdated(*n)
+}
+
+func (e *evaluation) laterLossText() string {
+	nodes := inspect.CountFunc(e.plan.Nodes, func(n daemonset.NodeReport) bool { return e.losesLater(&n) })
+	if nodes == 0 {
+		return ""
+	}
+	return plain.Losing(nodes) + " as the update continues"
 }
 
 func (e *evaluation) uncountedNote() string {
@@ -93,15 +119,19 @@ func (e *evaluation) oldPodsNote() string {
 	return "the new pod is available on " + plain.Count(nodes, "more node") + ", but the status counts the old pod until it is gone"
 }
 
-// leftOutNote counts the nodes that a complete update has left out. It says how long they have been down, because no problem shows that.
+// leftOutNote counts the nodes that a complete update has left out. It says how long they have been down, if no problem shows that.
 func (e *evaluation) leftOutNote() string {
 	r := e.report.Rollout
 	if r == nil || len(r.LeftOut) == 0 {
 		return ""
 	}
+	diagnosed := map[string]bool{}
+	for _, p := range e.report.Problems {
+		diagnosed[p.Node] = true
+	}
 	var since []time.Time
 	for _, name := range r.LeftOut {
-		if outage := rollout.Outage(e.Nodes[name]); outage != nil {
+		if outage := rollout.Outage(e.Nodes[name]); outage != nil && !diagnosed[name] {
 			since = append(since, outage.LastTransitionTime.Time)
 		}
 	}

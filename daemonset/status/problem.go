@@ -54,6 +54,7 @@ func (e *evaluation) addPodProblem(node *daemonset.NodeReport, report *daemonset
 	e.addEvidence(&p, pod)
 	if p.Cause != NoReadyTime {
 		e.addNodeState(&p, pod)
+		e.addSuspicion(&p, pod, report)
 	}
 	replaced := node.Placement.Decision.ShouldRun() && (p.Cause != StillTerminating || e.isRecent(p.Since))
 	repeats := replaced && e.addFailures(&p, pod) || p.Cause == Failing && e.inBackoff(node.Name, pod) ||

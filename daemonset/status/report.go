@@ -48,7 +48,7 @@ type Report struct {
 	// Headline is like Message, but begins with the main fault, if there is one.
 	Headline string `json:"headline,omitempty"`
 	// Notes are the facts for people that no other field shows, such as "deleting 2 pods".
-	Notes []string `json:"notes,omitempty"`
+	Notes []string `json:"notes,omitzero"`
 	// Rollout is the rollout status of the plan. It is nil without a rollout policy. For a verdict, its message names the plugin.
 	// A node that loses its pod is not among those that are left out.
 	Rollout *daemonset.Rollout `json:"rollout,omitempty"`
@@ -62,7 +62,7 @@ type Report struct {
 	CompletedRollout string `json:"-"`
 
 	maxUnavailable int
-	shortCause     string // MainCause, as far as it fits the first line; empty if it is always short
+	titleCause     string // takes the place of MainCause on the first line, which must fit a terminal; can be empty
 	mainLabel      string // of the problems that MainCause names
 }
 

@@ -51,23 +51,23 @@ func Progress(r status.Report, o Options) string {
 	p := &page{Options: o}
 	p.title(r)
 	p.bar(r.Counts)
-	for _, note := range r.Notes {
+	for _, note := range inspect.Notes(r.Notes, r.Message) {
 		if note != inspect.GivenUp(r.Rollout) { // the rollout says that too
 			p.paragraph(cell{text: "note"}, note)
 		}
 	}
 	faults := slices.DeleteFunc(slices.Clone(r.Problems), func(f status.Problem) bool { return f.Next == "" && !f.Overdue })
-	p.problems(faults, r.At)
+	shown := p.problems(faults, r.At)
 	for _, w := range r.Waits {
 		text := string(w.Reason) + " on " + plain.Count(w.Nodes, "node") + plain.Until(w.Until)
-		isDiagnosed := inspect.HasProblem(w.Reason) && len(faults) == len(r.Problems)
+		isDiagnosed := inspect.AlwaysHasProblem(w.Reason) && len(faults) == len(r.Problems)
 		if w.Next != "" || text != r.MainCause && !isDiagnosed && !inspect.RolloutExplains(r.Rollout, w.Reason) {
 			p.paragraph(cell{"wait", yellow}, text)
 			p.paragraph(cell{}, w.Next)
 		}
 	}
 	if r.Rollout != nil {
-		p.rollout(r, faults)
+		p.rollout(r, shown)
 	}
 	return p.String()
 }
@@ -97,7 +97,8 @@ func (p *page) rollout(r status.Report, faults []status.Problem) {
 	for _, g := range r.Rollout.LeftOutBy {
 		p.paragraph(cell{}, plain.After(string(g.Reason)+": ", inspect.WhyLeftOut(r.Rollout, g.Reason)))
 	}
-	shown := inspect.Shown{Cause: r.MainCause}
+	shown := inspect.Shown{Cause: r.MainCause, LeftOut: true}
+	shown.Budget = slices.ContainsFunc(r.Waits, func(w status.Wait) bool { return w.Next != "" })
 	for _, f := range faults {
 		shown.Add(f.Node, f.Next, f.Cause == status.NodeDown)
 	}
@@ -126,8 +127,8 @@ func (p *page) bar(c status.Counts) {
 		cell{text: fmt.Sprintf("] %s, %d updated, %d available", done, c.Updated, c.Available)})
 }
 
-// problems writes the nodes of each fault, and the diagnosis of the first one.
-func (p *page) problems(faults []status.Problem, now time.Time) {
+// problems writes the nodes of each fault, and the diagnosis of the first one. It returns the faults that get a diagnosis.
+func (p *page) problems(faults []status.Problem, now time.Time) []status.Problem {
 	shown, others := inspect.Largest(status.Grouped(faults), (*status.Problem).Label)
 	for _, same := range shown {
 		p.groups(failing(same))
@@ -141,6 +142,7 @@ func (p *page) problems(faults []status.Problem, now time.Time) {
 		p.groups(failing(rest))
 		p.paragraph(cell{}, "with other messages; status -o text --problems=-1 shows all")
 	}
+	return slices.Concat(shown...)
 }
 
 func failing(problems []status.Problem) (gs groups) {

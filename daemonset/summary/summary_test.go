@@ -113,9 +113,9 @@ next      To go back, run:
 	long := strings.Repeat("x", 90)
 	assert.Contains(t, summary.Progress(stalled(long[:40], 1), summary.Options{}), "\ncause     "+long[:40]+"\n", "a long cause has its own line")
 	assert.Contains(t, summary.Progress(stalled(long, 1), summary.Options{}), " kubectl rollout undo "+long+"\n")
-	assert.Contains(t, summary.Progress(status.Report{Notes: []string{"no node is eligible"}}, summary.Options{}), "no node is eligible")
+	assert.Contains(t, summary.Progress(status.Report{Message: "no node is eligible"}, summary.Options{}), "no node is eligible")
 	assert.Contains(t, summary.Progress(status.Report{Counts: status.Counts{Desired: 5000, Complete: 4999}}, summary.Options{}), "#-]")
-	assert.Contains(t, summary.Progress(status.Report{Phase: status.WaitingForDelete, Counts: status.Counts{Desired: 1}, Waits: []status.Wait{{Nodes: 1}}, Notes: []string{"a user must delete"}}, summary.Options{}), "a user must delete")
+	assert.Contains(t, summary.Progress(status.Report{Phase: status.WaitingForDelete, Counts: status.Counts{Desired: 1}, Waits: []status.Wait{{Nodes: 1}}, Message: "a user must delete"}, summary.Options{}), "a user must delete")
 }
 
 func TestTable(t *testing.T) {

@@ -42,7 +42,7 @@ func Wrap(text string, columns int) string {
 
 func wrapLine(line string, columns, indent int) string {
 	newLine := "\n" + strings.Repeat(" ", indent)
-	if m := command.FindStringSubmatch(line); m != nil {
+	if m := command.FindStringSubmatch(line); m != nil && !endsInQuote(m[1]) {
 		return wrapLine(m[1], columns, indent) + newLine + strings.TrimSuffix(m[2]+newLine+strings.TrimSpace(m[3]), newLine)
 	}
 	if shownWidth(line) <= columns || strings.HasPrefix(strings.TrimSpace(line), "kubectl ") {
@@ -62,6 +62,11 @@ func wrapLine(line string, columns, indent int) string {
 		used += shownWidth(text)
 	}
 	return wrapped.String()
+}
+
+// endsInQuote reports whether a text ends within quoted words of a user, which must not pass for a command.
+func endsInQuote(text string) bool {
+	return strings.Count(strings.NewReplacer(`\\`, "", `\"`, "").Replace(text), `"`)%2 == 1
 }
 
 func shownWidth(text string) int { return utf8.RuneCountInString(colorCode.ReplaceAllString(text, "")) }

@@ -30,5 +30,5 @@ func TestEachFormatNamesLostNodes(t *testing.T) {
 
 func TestSimulateAdvisesABudgetForDeadNodes(t *testing.T) {
 	got := dsplan("", "simulate", "-f", "testdata/cases/I30-dead-node-consumes-maxunavailable.yaml", "-now", noon)
-	assert.Regexp(t, `(?m)^cause +NodeDown on .*\nnext +.*raise maxUnavailable to 2`, got.out)
+	assert.Regexp(t, `(?m)^cause +NodeDown on .*\nbudget +.*raise maxUnavailable to 2`, got.out)
 }

@@ -12,9 +12,11 @@ import (
 // BakingUntil begins the main cause during a bake.
 const BakingUntil = "baking until "
 
-// Shown describes what a text says besides the message of the rollout. The text must also list the nodes that are left out.
+// Shown describes what a text says besides the message of the rollout.
 type Shown struct {
-	Cause string // the main cause of the DaemonSet
+	Cause   string // the main cause of the DaemonSet
+	LeftOut bool   // the text lists the nodes that are left out
+	Budget  bool   // the text says how to get past the nodes that use up the budget
 
 	faulty       []string // the nodes whose fault the text shows, with its next step
 	down         []string // those of them that are down
@@ -36,28 +38,38 @@ func (s *Shown) Add(node, next string, isDown bool) { //nolint:revive // a fact 
 // stands alone. Brief writes each sentence again to find it, so the words of other programs and releases stay.
 func Brief(a *rollout.Account, message string, shown Shown) string {
 	s, text := &Situation{Account: *a, Rules: &rollout.Rules{}}, draft(message)
-	lasting, transient := s.leftOutMessage()
-	text.remove(lasting, transient, isComplete, patchesPods, surgesPods, replacesPods)
+	text.remove(isComplete, patchesPods, surgesPods, replacesPods)
+	if shown.LeftOut {
+		text.remove(s.leftOutMessage())
+	}
 	if strings.HasPrefix(shown.Cause, BakingUntil) {
 		text.remove(s.bakingMessage())
 	}
 	if shown.advisesPulls {
 		text.remove(pulls.Remedy)
 	}
-	for _, g := range a.NeedHelpBy {
+	if shown.Budget && s.Method.Gate == "" {
+		text.remove(strings.TrimSpace(s.budgetMessage()))
+	}
+	text.removeFaults(s, shown)
+	return string(text)
+}
+
+// removeFaults removes the sentences about nodes whose faults the text shows.
+func (d *draft) removeFaults(s *Situation, shown Shown) {
+	for _, g := range s.NeedHelpBy {
 		isSymptom := slices.Contains([]rollout.Reason{rollout.PullFailed, rollout.StuckTerminating, rollout.PodNotCreated}, g.Reason)
 		if isSymptom && countIn(shown.faulty, g.Nodes) == len(g.Nodes) {
-			text.remove(strings.TrimSpace(fmt.Sprintf(s.helpFormat(g.Reason), someNames(g.Nodes, mostNeedHelp))))
+			d.remove(strings.TrimSpace(fmt.Sprintf(s.helpFormat(g.Reason), someNames(g.Nodes, mostNeedHelp))))
 		}
 	}
-	if a.Method.PrePull {
-		text.removePulls(shown.faulty)
+	if s.Method.PrePull {
+		d.removePulls(shown.faulty)
 	}
 	if broken := s.brokenNodes(); len(broken) > 0 && countIn(shown.faulty, broken) == len(broken) {
-		text.remove(brokenMessage(broken))
-		text.decideRetry(countIn(shown.down, broken), len(broken))
+		d.remove(brokenMessage(broken))
+		d.decideRetry(countIn(shown.down, broken), len(broken))
 	}
-	return string(text)
 }
 
 // countIn returns how many of the nodes the list contains.

@@ -24,11 +24,12 @@ func TestBrief(t *testing.T) {
 		`^Delete a pod to retry only if its node is ready\. `:            {"a": true, "b": false},
 		`^`: {"a": true, "b": true},
 	} {
-		var shown advice.Shown
+		shown := advice.Shown{LeftOut: true}
 		for node, isDown := range diagnosed {
 			shown.Add(node, "Repair it.", isDown)
 		}
 		assert.Regexp(t, want+paused, advice.Brief(&s.Account, message, shown))
 	}
+	assert.Equal(t, message, advice.Brief(&s.Account, message, advice.Shown{}), "the text shows nothing else")
 	assert.Equal(t, "Set it.", advice.Brief(&s.Account, "Set it.", advice.Shown{}), "the message of another program stays")
 }

@@ -59,8 +59,8 @@ func (p *Pod) canPreempt(priority int32, lacks []placement.Finding) bool {
 func (p *Pod) priorityOf(pod *corev1.Pod) int32 {
 	priority, known := p.cluster.admission.priority(&pod.Spec)
 	if !known {
-		p.cluster.notes["No pod in the input shows the priority of the class "+pod.Spec.PriorityClassName+
-			". It is assumed to be 0; a higher one can preempt pods."] = true
+		p.cluster.notes["The priority of the class "+pod.Spec.PriorityClassName+
+			" is assumed to be 0; a higher one can preempt pods. To be sure, include priorityclasses in the dump, or get the permission to list them."] = true
 	}
 	return priority
 }

@@ -45,8 +45,8 @@ func Stage(r *daemonset.Rollout, cause string) string {
 	return plain.Words(phase, stage)
 }
 
-// HasProblem reports whether each node that waits for this reason has a problem in package status, which says more.
-func HasProblem(reason daemonset.Reason) bool {
+// AlwaysHasProblem reports whether each node that waits for this reason has a problem in package status, which says more.
+func AlwaysHasProblem(reason daemonset.Reason) bool {
 	return slices.Contains([]daemonset.Reason{
 		daemonset.PodNotReady, daemonset.TerminatingPod, daemonset.Suspended, daemonset.Pulling, daemonset.PullFailed, daemonset.GateClosed,
 	}, reason)
@@ -77,4 +77,12 @@ func MainWait[W any](waits []W, reasonOf func(W) daemonset.Reason) W {
 		daemonset.GroupLimitReached, daemonset.TooManyUnavailable, daemonset.PartitionReached,
 	}
 	return waits[max(0, slices.IndexFunc(waits, func(w W) bool { return !slices.Contains(consequences, reasonOf(w)) }))]
+}
+
+// Notes returns the notes of a status report. One from an earlier release has only its message.
+func Notes(notes []string, message string) []string {
+	if notes == nil && message != "" {
+		return []string{message}
+	}
+	return notes
 }

@@ -26,6 +26,7 @@ func (l *Lines) Add(level int, line string) {
 }
 
 // AddStep is like Add, but puts a command at the end of the text on a line of its own, so that users can copy it.
+// The text must end with our own words, because text from the cluster could pass for a command.
 func (l *Lines) AddStep(level int, text string) {
 	text, command := CutCommand(text)
 	l.Add(level, text)
@@ -35,7 +36,7 @@ func (l *Lines) AddStep(level int, text string) {
 }
 
 // lastCommand matches a command at the end of a text, and not one that a sentence only mentions.
-var lastCommand = regexp.MustCompile(`^(.*?:) (kubectl .*?[^.])$`)
+var lastCommand = regexp.MustCompile(`^(.*:) (kubectl .*[^.])$`)
 
 // CutCommand returns the text before the kubectl command with which it ends, and that command; empty if there is none.
 func CutCommand(text string) (before, command string) {

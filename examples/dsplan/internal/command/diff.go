@@ -147,7 +147,9 @@ func (r *run) compare(c comparison, maxNames int) {
 	case r.output == jsonOutput:
 		r.printJSON(diffJSON{DaemonSet: c.name, Counts: append([]diff.Count{}, report.Counts()...), Report: &report, Fit: fit, Assumed: c.assumed})
 	default:
-		r.printText(c.name, report.Text(maxNames)+diff.DescribeFit(fit, maxNames)+describeAssumed(c.assumed)+note)
+		stuck := diff.DescribeFit(diff.Fit{Stuck: fit.Stuck}, maxNames) // it comes first, because the change would not end
+		fit.Stuck = nil
+		r.printText(c.name, stuck+report.Text(maxNames)+diff.DescribeFit(fit, maxNames)+describeAssumed(c.assumed)+note)
 	}
 }
 

@@ -63,7 +63,11 @@ func (v *explainView) text(p planned) string {
 	nodes := v.explain(p)
 	rollout := explain.DescribeRollout(p.plan.Rollout, nodes)
 	if v.explainsAll() {
-		groups, remarks := explain.DescribeCauses(explain.Grouped(nodes), v.maxNames), explain.DescribeRemarkGroups(explain.Remarks(p.plan), v.maxNames)
+		isPhase := func(r explain.Remark) bool {
+			return p.plan.Rollout != nil && string(r.Reason) == string(p.plan.Rollout.Phase)
+		}
+		remarks := explain.DescribeRemarkGroups(slices.DeleteFunc(explain.Remarks(p.plan), isPhase), v.maxNames)
+		groups := explain.DescribeCauses(explain.Grouped(nodes), v.maxNames)
 		if p.plan.Reason != "" { // the first remark says why nothing happens
 			return rollout + remarks + groups
 		}

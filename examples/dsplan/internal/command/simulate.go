@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
+	"slices"
 	"strings"
 
 	"github.com/daemonplan/daemonplan/daemonset"
@@ -129,7 +130,7 @@ func (s *simulation) printResult(ds dump.DaemonSet, result simulate.Result) {
 	case jsonOutput:
 		s.printJSON(simulationJSON{DaemonSet: name, Result: result, Capacity: result.Capacity, Lost: result.Lost})
 	default:
-		s.printText(name, simulate.Report(result)+s.outage(result)+s.conclusion(result)+s.policyNote(ds.Objects.DaemonSet)+note+timeline(result))
+		s.printText(name, simulate.Report(result)+s.diagnosis(result)+s.conclusion(result)+s.policyNote(ds.Objects.DaemonSet)+note+timeline(result))
 	}
 }
 
@@ -155,16 +156,22 @@ func (s *simulation) conclusion(r simulate.Result) string {
 	return simulate.Conclusion(r)
 }
 
-// outage returns the lines about nodes that are down, if only they keep the update from continuing.
-func (s *simulation) outage(r simulate.Result) string {
+// diagnosis returns the lines about faults of the input that stall the update, which the simulation only shows as waiting nodes.
+func (s *simulation) diagnosis(r simulate.Result) (lines string) {
 	if r.Outcome != simulate.Stalled {
 		return ""
 	}
 	report, _ := status.FromSnapshot(r.Final, status.Options{Plan: s.options.Plan}) // the simulation has planned this snapshot
+	isOfInput := func(p status.Problem) bool {
+		return slices.Contains([]status.Cause{status.NodeDown, status.CrashLoop, status.StillTerminating}, p.Cause)
+	}
+	if report.MainCause != "" && slices.ContainsFunc(report.Problems, isOfInput) {
+		lines = "cause      " + oneLine(report.MainCause) + "\n"
+	}
 	for _, w := range report.Waits {
 		if w.Next != "" {
-			return "cause      " + oneLine(report.MainCause) + "\nnext       " + w.Next + "\n"
+			lines += "budget     " + w.Next + "\n"
 		}
 	}
-	return ""
+	return lines
 }
