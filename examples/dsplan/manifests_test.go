@@ -69,6 +69,6 @@ func TestDiffNamesShortages(t *testing.T) {
 		"    conditions:\n    - lastHeartbeatTime", "    allocatable: {cpu: 2, pods: 9}\n    conditions:\n    - lastHeartbeatTime"))[0]
 	large := editedCase(t, "with-same.yaml") + "        resources: {requests: {cpu: 8}}\n"
 	const cause = "insufficient cpu: 8 requested, 6 missing"
-	assert.Contains(t, dsplan(large, "diff", "-f", live, "-with", "-").out, "3 nodes (n1, n2, n3): "+cause+"\nnote: ")
+	assert.Contains(t, dsplan(large, "diff", "-f", live, "-with", "-").out, "agent\nfit: the new pod does not fit on 3 nodes\n  3 nodes (n1, n2, n3): "+cause+"\ntemplate: ")
 	assert.Contains(t, dsplan(large, "diff", "-f", live, "-with", "-", "-o", "json").out, `"stuck":[{"node":"n1","cause":"`+cause)
 }
