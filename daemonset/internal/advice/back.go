@@ -67,8 +67,10 @@ func (s *Situation) evidenceMessage() string {
 	if !s.hasFailed() {
 		return ""
 	}
-	return `For details, run "` + plain.Words("kubectl get events --field-selector type=Warning --namespace", plain.ShellArg(s.Owner.Namespace), s.Flags) + `".`
+	return detailsStart + plain.Words(plain.ShellArg(s.Owner.Namespace), s.Flags) + detailsEnd
 }
+
+const detailsStart, detailsEnd = `For details, run "kubectl get events --field-selector type=Warning --namespace `, `".`
 
 // stoppedMessage is for a rejected template whose pods do not return to the stable revision.
 func (s *Situation) stoppedMessage() string {

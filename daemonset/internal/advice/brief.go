@@ -63,6 +63,9 @@ func (d *draft) removeFaults(s *Situation, shown Shown) {
 			d.remove(strings.TrimSpace(fmt.Sprintf(s.helpFormat(g.Reason), someNames(g.Nodes, mostNeedHelp))))
 		}
 	}
+	if len(shown.faulty) > 0 {
+		d.removeBetween(detailsStart, detailsEnd)
+	}
 	if s.Method.PrePull {
 		d.removePulls(shown.faulty)
 	}
@@ -98,15 +101,19 @@ func (d *draft) remove(sentences ...string) {
 	}
 }
 
+// removeBetween removes the sentence with this start and end.
+func (d *draft) removeBetween(start, end string) {
+	_, rest, _ := strings.Cut(string(*d), start)
+	if details, _, found := strings.Cut(rest, end); found {
+		d.remove(start + details + end)
+	}
+}
+
 // removePulls removes the error of a pull on one of the nodes.
 func (d *draft) removePulls(nodes []string) {
 	for _, node := range nodes {
 		for _, state := range []rollout.PullState{rollout.PullMissing, rollout.PullRunning, rollout.PullFailing, rollout.PullRejected} {
-			start, end := Pull{Node: node, State: state}.frame()
-			_, rest, _ := strings.Cut(string(*d), start)
-			if details, _, found := strings.Cut(rest, end); found {
-				d.remove(start + details + end)
-			}
+			d.removeBetween(Pull{Node: node, State: state}.frame())
 		}
 	}
 }
