@@ -1,6 +1,7 @@
 package inspect
 
 import (
+	"cmp"
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -64,13 +65,17 @@ func IsTolerated(r *daemonset.Rollout, node string) bool {
 	return r != nil && slices.Contains([]rollout.Reason{rollout.Sick, rollout.Tolerated, rollout.NodeNew, rollout.NodeRemoved}, r.WhyLeftOut(node))
 }
 
-// LosingNodes is like [daemonset.Plan.LostNodes], but includes the excluded nodes whose pods are already terminating, or
+// LosingNodes is like [daemonset.Plan.LostNodes], but includes the nodes whose pods are already terminating, or
 // are deleted by the controller beside steering.
 func LosingNodes(p *daemonset.Plan) []string {
-	nodes, steered := p.LostNodes(), p.Rollout != nil && p.Rollout.Steered
-	stays := func(pod daemonset.PodReport) bool { return pod.State != daemonset.Terminating && !steered }
+	nodes, r := p.LostNodes(), cmp.Or(p.Rollout, &daemonset.Rollout{})
+	stays := func(pod daemonset.PodReport) bool { return pod.State != daemonset.Terminating }
 	for i := range p.Nodes {
-		if n := &p.Nodes[i]; n.Placement.Decision == placement.Exclude && len(n.Pods) > 0 && !slices.ContainsFunc(n.Pods, stays) {
+		n := &p.Nodes[i]
+		excluded := n.Placement.Decision == placement.Exclude
+		switch {
+		case len(n.Pods) == 0, !excluded && r.WhyLeftOut(n.Name) != rollout.Misscheduled:
+		case excluded && r.Steered, !slices.ContainsFunc(n.Pods, stays):
 			nodes = append(nodes, n.Name)
 		}
 	}
