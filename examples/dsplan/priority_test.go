@@ -26,7 +26,7 @@ func TestPriorityClassOfManifest(t *testing.T) {
 		{cluster + agents, agent, "preempts .*shop/cart"},
 		{cluster + builtIn, agent + agents, "preempts .*shop/cart"},
 		{cluster + builtIn, agent, "API server.*the PriorityClass agents does not exist"},
-		{cluster + builtIn, agent + fmt.Sprintf(class, "agents", 3000000000), "class agents is assumed to be 0"},
+		{cluster + builtIn, agent + fmt.Sprintf(class, "agents", int64(3000000000)), "class agents is assumed to be 0"},
 		{cluster, agent, "class agents is assumed to be 0"},
 	} {
 		for _, command := range []string{"diff", "simulate"} {
