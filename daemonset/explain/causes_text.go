@@ -62,7 +62,7 @@ func listsAll(nodes []NodeExplanation, names []string) bool {
 // point is one fact about a node, such as "waiting: BudgetExhausted", and the lines that explain it.
 type point struct {
 	head    string
-	details []string // a command at the end of the last one gets its own line
+	details []string // a command at the end of a next step gets its own line
 	isLocal bool     // it concerns only some nodes of the group
 }
 

@@ -9,7 +9,7 @@ import (
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
-// adviseBudget says which budget lets the update continue, if only lost nodes use it up. Users often cannot repair those.
+// adviseBudget says which budget lets the update continue, if only nodes that are down use it up. Users often cannot repair those.
 // In any other case a higher budget is needless, or spreads a bad release.
 func (e *evaluation) adviseBudget() {
 	i := slices.IndexFunc(e.report.Waits, func(w Wait) bool {
@@ -20,11 +20,11 @@ func (e *evaluation) adviseBudget() {
 	if i < 0 || slices.ContainsFunc(e.report.Problems, hasOtherFault) || !slices.ContainsFunc(e.report.Problems, isLasting) {
 		return
 	}
-	lost := e.lostNodes()
-	if lost == 0 {
+	down := e.downNodesInBudget()
+	if down == 0 {
 		return
 	}
-	enough := lost + inspect.CountFunc(e.report.Problems, func(p Problem) bool { return p.Cause == NodeNotFound }) + 1
+	enough := down + inspect.CountFunc(e.report.Problems, func(p Problem) bool { return p.Cause == NodeNotFound }) + 1
 	field, price := "maxUnavailable", "lack the daemon"
 	if e.surges {
 		field, price = "maxSurge", "run two pods"
@@ -33,21 +33,21 @@ func (e *evaluation) adviseBudget() {
 	if r := e.plan.Rollout; r != nil {
 		step = fmt.Sprintf("set skipDownNodes, or raise %s to %d, as well as any lower limit of the policy", field, enough+r.Reserved)
 	}
-	e.report.Waits[i].Next = "To continue without the nodes that are down, " + step + ". More nodes can then " + price + " at once."
+	e.report.Waits[i].Next = "To continue without the nodes that are down, " + step + ". More nodes can then " + price + " at once, so restore the old value afterwards."
 }
 
-// lostNodes returns the number of nodes that use the budget, if all of them were lost before the update. Otherwise it returns zero.
-func (e *evaluation) lostNodes() (lost int) {
+// downNodesInBudget returns the number of nodes that use the budget, if all of them were down before the update. Otherwise it returns zero.
+func (e *evaluation) downNodesInBudget() (down int) {
 	for i := range e.plan.Nodes {
 		switch n := &e.plan.Nodes[i]; {
 		case n.Exempt, !e.usesBudget(n):
-		case e.wasLostBeforeUpdate(n):
-			lost++
+		case e.wasDownBeforeUpdate(n):
+			down++
 		default:
 			return 0
 		}
 	}
-	return lost
+	return down
 }
 
 // usesBudget can be true for a node that the update does not count, so that the advised budget is always enough.
@@ -61,8 +61,8 @@ func (e *evaluation) usesBudget(n *daemonset.NodeReport) bool {
 	return !e.surges && !isAvailable(n)
 }
 
-// wasLostBeforeUpdate reports whether a node has been down since before the update created or deleted a pod there.
-func (e *evaluation) wasLostBeforeUpdate(n *daemonset.NodeReport) bool {
+// wasDownBeforeUpdate reports whether a node has been down since before the update created or deleted a pod there.
+func (e *evaluation) wasDownBeforeUpdate(n *daemonset.NodeReport) bool {
 	outage := rollout.Outage(e.Nodes[n.Name])
 	if outage == nil || outage.LastTransitionTime.IsZero() {
 		return false

@@ -86,21 +86,22 @@ func FromPlan(s daemonset.Snapshot, p daemonset.Plan, o Options) Report {
 // evaluation creates a report.
 type evaluation struct {
 	inspect.Index
-	snapshot   daemonset.Snapshot
-	plan       daemonset.Plan
-	options    Options
-	ds         *appsv1.DaemonSet
-	backoff    backoff.Entries // sorted
-	events     eventIndex
-	writes     writes
-	method     method
-	rollingOut bool
-	progresses bool     // something changes now or later, without help
-	surges     bool     // the budget is maxSurge
-	losing     []string // see inspect.LosingNodes
-	incomplete int      // number of nodes
-	givenUp    string   // see inspect.GivenUp; only from the conditions, if there is no plan
-	report     Report
+	snapshot    daemonset.Snapshot
+	plan        daemonset.Plan
+	options     Options
+	ds          *appsv1.DaemonSet
+	backoff     backoff.Entries // sorted
+	events      eventIndex
+	writes      writes
+	method      method
+	rollingOut  bool
+	progresses  bool     // something changes now or later, without help
+	surges      bool     // the budget is maxSurge
+	losing      []string // see inspect.LosingNodes
+	losingLater int      // number of nodes; see losesLater
+	incomplete  int      // number of nodes
+	givenUp     string   // see inspect.GivenUp; only from the conditions, if there is no plan
+	report      Report
 
 	differences map[string]*difference // by failing node
 	succeeds    map[string]bool        // by pod; its restarting container ends with exit code 0
@@ -121,6 +122,7 @@ func newEvaluation(s daemonset.Snapshot, p daemonset.Plan, o Options) *evaluatio
 		e.ds = &appsv1.DaemonSet{}
 	}
 	e.readStatus()
+	e.losingLater = inspect.CountFunc(p.Nodes, func(n daemonset.NodeReport) bool { return e.losesLater(&n) })
 	e.report.Counts.Excluded = inspect.CountFunc(p.Deletes, func(d daemonset.PodDelete) bool { return d.Reason == daemonset.NodeUnsuitable })
 	e.rollingOut = e.isRollingOut() || p.Rollout.IsRejected()
 	e.report.CompletedRollout = cmp.Or(o.CompletedRollout, noRollout)

@@ -84,7 +84,7 @@ func (e *evaluation) normalCause() string {
 		return ""
 	case len(e.losing) > 0:
 		return e.lossText()
-	case e.laterLossText() != "":
+	case e.losingLater > 0:
 		return e.laterLossText()
 	case r.Phase == Progressing:
 		return ""

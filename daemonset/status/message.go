@@ -64,7 +64,8 @@ func (e *evaluation) whoDeletes() string {
 // problem, if there is one.
 func (e *evaluation) causes() []string {
 	r := &e.report
-	if r.Phase == Stalled && e.plan.Reason == "" && len(r.Problems) > 0 && r.Problems[0].Overdue {
+	hasOverdue := len(r.Problems) > 0 && r.Problems[0].Overdue
+	if r.Phase == Stalled && e.plan.Reason == "" && hasOverdue {
 		text := r.Problems[0].text()
 		if more := len(r.Problems) - 1; more > 0 {
 			text += ", and " + plain.Count(more, "more problem")

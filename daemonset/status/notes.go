@@ -53,7 +53,7 @@ func (e *evaluation) lossText() string {
 // lossAdvice is empty unless the template can be new, and the rollout does not give the same advice.
 func (e *evaluation) lossAdvice() string {
 	isStopped := e.plan.Rollout != nil && e.plan.Rollout.Stalled
-	if isStopped || !e.rollingOut || e.lossText()+e.laterLossText() == "" {
+	if isStopped || !e.rollingOut || len(e.losing)+e.losingLater == 0 {
 		return ""
 	}
 	return "if these nodes need the daemon, correct the pod template or undo its change"
@@ -90,11 +90,10 @@ func (e *evaluation) losesLater(n *daemonset.NodeReport) bool {
 }
 
 func (e *evaluation) laterLossText() string {
-	nodes := inspect.CountFunc(e.plan.Nodes, func(n daemonset.NodeReport) bool { return e.losesLater(&n) })
-	if nodes == 0 {
+	if e.losingLater == 0 {
 		return ""
 	}
-	return plain.Losing(nodes) + " as the update continues"
+	return plain.Losing(e.losingLater) + " as the update continues"
 }
 
 func (e *evaluation) uncountedNote() string {

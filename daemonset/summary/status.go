@@ -61,7 +61,8 @@ func Progress(r status.Report, o Options) string {
 	for _, w := range r.Waits {
 		text := string(w.Reason) + " on " + plain.Count(w.Nodes, "node") + plain.Until(w.Until)
 		isDiagnosed := inspect.AlwaysHasProblem(w.Reason) && len(faults) == len(r.Problems)
-		if w.Next != "" || text != r.MainCause && !isDiagnosed && !inspect.RolloutExplains(r.Rollout, w.Reason) {
+		isSaidElsewhere := text == r.MainCause || isDiagnosed || inspect.RolloutExplains(r.Rollout, w.Reason)
+		if w.Next != "" || !isSaidElsewhere {
 			p.paragraph(cell{"wait", yellow}, text)
 			p.paragraph(cell{}, w.Next)
 		}
