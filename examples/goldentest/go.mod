@@ -3,7 +3,7 @@ module github.com/daemonplan/daemonplan/examples/goldentest
 go 1.26.0
 
 require (
-	github.com/daemonplan/daemonplan v0.0.0-20261231121040-6ae9e94e1d4b
+	github.com/daemonplan/daemonplan v0.0.0-20261231133708-642827ec60b7
 	k8s.io/api v0.37.2
 )
 
