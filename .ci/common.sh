@@ -11,7 +11,7 @@ export GOFLAGS="-buildvcs=false ${GOFLAGS:-}"
 project=github.com/daemonplan/daemonplan
 
 # The commits of the releases, oldest first.
-releases=(d736b10b395a40ed2b7abc77623bfe29bc03408a 1883398748865107664afaeac4f0321b53a9172c 85f192974c62a742962e28a1701a961aaa5e0627 13fe684efd4332ddf306ba534b5a2ea87fc3f083)
+mapfile -t releases < <(cut -d' ' -f2 internal/testing/releases/releases.txt)
 
 # The folders of the published modules, and of all modules except the tools.
 libraries=(. ./clusterapi/clientgo ./clusterapi/controllerruntime)

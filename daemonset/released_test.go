@@ -73,3 +73,29 @@ func TestReleasedProduction(t *testing.T) {
 		assert.Equal(t, tt.want, plan.Rollout.Phase, tt.name)
 	}
 }
+
+// TestReleasedDigests contains digests of releases as commit 41e9b5d4 writes them. Only they identify a release whose revision is
+// deleted, so they must keep their meaning. Never remove or change an entry.
+func TestReleasedDigests(t *testing.T) {
+	const digestOfV2 = `"LhEuyVRG"`
+	for _, tt := range []struct {
+		name, fields string
+		want         rollout.Phase
+	}{
+		{"an unknown release", `"stable":"deleted"`, "CanaryIncomplete"},
+		{"the stable release", `"stable":"deleted","stableRelease":` + digestOfV2, "Updating"},
+		{"the previous release", `"stable":"deleted","stableRelease":"3EyGAeyM","previous":"older","previousRelease":` + digestOfV2, "Updating"},
+		{"a rejected release", `"stable":"deleted","rejected":["bad"],"rejectedReleases":{"bad":` + digestOfV2 + `}`, "Rejected"},
+	} {
+		v1 := plantest.DaemonSet("demo/agent", plantest.Image("agent:v1"))
+		v2 := plantest.DaemonSet("demo/agent", plantest.Image("agent:v2"), plantest.Policy("production"))
+		v2.Spec.Template.Annotations = map[string]string{"vso.secrets.hashicorp.com/restartedAt": "2026-03-10T11:00:00Z"}
+		s := plantest.Snapshot(v2, v1, v2, plantest.Node("a"), plantest.Node("b"),
+			plantest.Pod(v2, "a", plantest.ReadyFor(time.Minute)), plantest.Pod(v1, "b"))
+		s.Objects.Revisions[0].Annotations = map[string]string{"daemonplan.dev/rollout-record": `{"version":1,"attempt":1,` + tt.fields + `}`}
+		plan, err := daemonset.Compute(s, daemonset.Options{Policy: policy.FromAnnotation(policy.Annotation)})
+		require.NoError(t, err)
+		assert.Empty(t, plan.Warnings, tt.name)
+		assert.Equal(t, tt.want, plan.Rollout.Phase, tt.name)
+	}
+}

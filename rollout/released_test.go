@@ -106,6 +106,35 @@ func TestReleasedCauseRecord(t *testing.T) {
 	assertKeepsKeys(t, releasedCauseRecord, got)
 }
 
+// releasedUndoRecord has all fields, exactly as commit 41e9b5d4 writes them. Clusters store such records, so never change it.
+const releasedUndoRecord = `{"version":1,"attempt":7,"started":"2026-03-10T12:00:00Z","stable":"6d4cf56db6","previous":"59b8c7f9d4",` +
+	`"stableRelease":"3EyGAeyM","previousRelease":"30yGAfGl","rejectedReleases":{"5f6d7c8b49":"3kyGAe_y","7c9f8d6b54":"AAAAAAAA"},` +
+	`"undoing":true,"returnFrom":"5f6d7c8b49","unwatched":true,` +
+	`"rejected":["7c9f8d6b54","5f6d7c8b49"],"release":"3kyGAe_y","orders":1798243200,"retried":true,"undone":"5f6d7c8b49","undoneOn":["a","b"],` +
+	`"cause":"CrashLoopBackOff","retriedAt":"2026-03-10T12:03:00Z","stages":"YxMmgYan","passed":1,"opened":"2026-03-10T12:10:00Z",` +
+	`"hadNodes":true,"noneWaited":true,"chosen":["3EyGAeyM","30yGAfGl"],"failed":["30yGAfGl"],` +
+	`"early":["3kyGAe_y"],"podRemoved":["3EyGAeyM"],"pools":{"3kyGAe_y":["3EyGAeyM","30yGAfGl"]},"baked":["3EyGAeyM"],` +
+	`"failures":{"b":"PodBroken"},"sick":["3kyGAe_y"],"suspects":["30yGAfGl"],"tolerated":["3EyGAeyM","3kyGAe_y"],` +
+	`"outages":["2026-03-10T12:05:00Z"],"unsteady":{"3EyGAeyM":"2026-03-10T12:15:00Z"},` +
+	`"disturbed":"2026-03-10T12:25:00Z","recovered":"2026-03-10T12:08:00Z","awaited":{"d":"2026-03-10T12:20:00Z"},` +
+	`"lastAwaited":"2026-03-10T12:30:00Z","pullWaits":{"e":{"since":"2026-03-10T12:30:00Z","rejection":"OutOfpods","delayed":true}},` +
+	`"skipPulls":true,"promoted":true,"proven":true,"staleApproval":true,"keepStable":true}`
+
+// TestReleasedUndoRecord reads the fields that releasedCauseRecord lacks, and writes them again.
+func TestReleasedUndoRecord(t *testing.T) {
+	want, err := rollout.ParseRecord([]byte(releasedCauseRecord))
+	require.NoError(t, err)
+	want.StableRelease, want.PreviousRelease = rollout.DigestOf("a"), rollout.DigestOf("b")
+	want.RejectedReleases = map[string]rollout.Digest{"5f6d7c8b49": rollout.DigestOf("c"), "7c9f8d6b54": 0}
+	want.Undoing, want.ReturnFrom, want.Unwatched, want.Proven = true, "5f6d7c8b49", true, true
+	want.RetriedAt = time.Date(2026, 3, 10, 12, 3, 0, 0, time.UTC)
+
+	got, err := rollout.ParseRecord([]byte(releasedUndoRecord))
+	require.NoError(t, err)
+	assert.Equal(t, want, got)
+	assertKeepsKeys(t, releasedUndoRecord, got)
+}
+
 func assertKeepsKeys(t *testing.T, stored string, r rollout.Record) {
 	t.Helper()
 	text, err := json.Marshal(r)

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"testing"
 	"time"
 
@@ -18,21 +17,20 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset/plantest"
 	"github.com/daemonplan/daemonplan/daemonset/simulate"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
+	"github.com/daemonplan/daemonplan/internal/testing/releases"
 	"github.com/daemonplan/daemonplan/placement/fit"
 	"github.com/daemonplan/daemonplan/rollout"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
 
-// releases have written the files in testdata/released with the tests TestReleased*. Users store such files, so never change one.
-// To add a release, enter its commit, and run these tests with its code and UPDATE_GOLDEN=1. This file compiles with each release.
-var releases = []string{"d736b10", "1883398", "85f19297", "13fe684e"}
-
-// checkReleased checks the file of each release since the first one. UPDATE_GOLDEN writes only missing files.
+// checkReleased checks the file that each release since the first one has written. Users store such files, so never change one.
+// UPDATE_GOLDEN writes only missing files, and must run with the code of their release. With a copy of package releases, this file
+// compiles with each of them.
 func checkReleased(t *testing.T, first, name string, check func(t plantest.T, file string)) {
 	t.Helper()
-	for _, release := range releases[slices.Index(releases, first):] {
-		t.Run(release+"/"+name, func(t *testing.T) {
-			file := filepath.Join("testdata/released", release, name)
+	for _, release := range releases.Since(first) {
+		t.Run(release.Name+"/"+name, func(t *testing.T) {
+			file := filepath.Join("testdata/released", release.Name, name)
 			if _, err := os.Stat(file); err == nil {
 				t.Setenv("UPDATE_GOLDEN", "")
 			}

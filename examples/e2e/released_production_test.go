@@ -12,8 +12,8 @@ import (
 )
 
 // releasedProductionScenarios returns the scenarios for a release whose programs also know the policy production.
-func releasedProductionScenarios(strategy appsv1.DaemonSetUpdateStrategyType) []migrationScenario {
-	return append(releasedOrderScenarios(strategy),
+func releasedProductionScenarios(strategy appsv1.DaemonSetUpdateStrategyType, record undoRecord) []migrationScenario {
+	return append(releasedOrderScenarios(strategy, record),
 		migrationScenario{"production-bakes", func(f *fixture, migrate func()) { continueBake(policyFixture{f, strategy}, migrate) }},
 		migrationScenario{"production-rejected", func(f *fixture, migrate func()) { restartRejected(policyFixture{f, strategy}, migrate) }},
 	)

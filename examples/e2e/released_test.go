@@ -10,6 +10,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
+	"github.com/daemonplan/daemonplan/internal/testing/releases"
 	"github.com/daemonplan/daemonplan/rollout"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 	"github.com/stretchr/testify/require"
@@ -22,25 +23,31 @@ import (
 
 // release is a commit from which users upgrade, with the scenarios that its programs can start.
 type release struct {
-	commit            string
+	releases.Release
 	steer, controller []migrationScenario
 	hasPlugin         bool
 }
 
-func releases() []release {
+// withScenarios gives a new release the scenarios of the one before it.
+func withScenarios(r releases.Release) release {
 	const steered, controlled = appsv1.OnDeleteDaemonSetStrategyType, appsv1.RollingUpdateDaemonSetStrategyType
-	return []release{
-		{"d736b10", releasedSteerScenarios(), releasedControllerScenarios(), false},
-		{"1883398", releasedRecordScenarios(steered, undoneIsStable), releasedRecordScenarios(controlled, undoneIsStable), true},
-		{"85f19297", releasedOrderScenarios(steered), releasedOrderScenarios(controlled), true},
-		{"13fe684e", releasedProductionScenarios(steered), releasedProductionScenarios(controlled), true},
+	switch r.Name {
+	case "d736b10":
+		return release{r, releasedSteerScenarios(), releasedControllerScenarios(), false}
+	case "1883398":
+		return release{r, releasedRecordScenarios(steered, undoneIsStable), releasedRecordScenarios(controlled, undoneIsStable), true}
+	case "85f19297":
+		return release{r, releasedOrderScenarios(steered, targetIsStable), releasedOrderScenarios(controlled, targetIsStable), true}
+	case "13fe684e":
+		return release{r, releasedProductionScenarios(steered, targetIsStable), releasedProductionScenarios(controlled, targetIsStable), true}
 	}
+	return release{r, releasedProductionScenarios(steered, undoneIsStable), releasedProductionScenarios(controlled, undoneIsStable), true}
 }
 
 // TestProgramUpgrade starts canaries with the programs of each release, and ends them with the present ones.
 func TestProgramUpgrade(t *testing.T) {
-	for _, r := range releases() {
-		t.Run(r.commit, r.upgrade)
+	for _, r := range releases.All() {
+		t.Run(r.Name, withScenarios(r).upgrade)
 	}
 }
 
@@ -70,13 +77,13 @@ func (r release) upgrade(t *testing.T) {
 		}}}, scenarios)
 	}
 	t.Run("steer", func(t *testing.T) {
-		controllers()[1].run(t, plane, launch{replica: "-" + r.commit})
+		controllers()[1].run(t, plane, launch{replica: "-" + r.Name})
 		process := steerProcess(t, plane)
 		upgrade(t, process, "steer", r.steer)
 		require.NoError(t, process.Stop()) // releases the lease for the next test
 	})
 	t.Run("controller", func(t *testing.T) {
-		upgrade(t, controllers()[0].process(t, plane, launch{replica: "-" + r.commit}), "controller", r.controller)
+		upgrade(t, controllers()[0].process(t, plane, launch{replica: "-" + r.Name}), "controller", r.controller)
 	})
 }
 
@@ -84,11 +91,11 @@ func (r release) upgrade(t *testing.T) {
 func (r release) build(t *testing.T) string {
 	t.Helper()
 	if _, err := os.Stat("../../.git"); err != nil {
-		t.Skipf("the test builds commit %s, so it needs a git clone: %v", r.commit, err)
+		t.Skipf("the test builds commit %s, so it needs a git clone: %v", r.Name, err)
 	}
 	source, programs := t.TempDir(), t.TempDir()
 	archive := filepath.Join(source, "source.tar")
-	runIn(t, "../..", "git", "archive", "--output="+archive, r.commit)
+	runIn(t, "../..", "git", "archive", "--output="+archive, r.Name)
 	runIn(t, source, "tar", "-xf", archive)
 	t.Setenv("GOWORK", filepath.Join(source, "go.work"))
 	args := []string{"build", "-buildvcs=false", "-ldflags=-s -w", "-o", programs, "./examples/steer", "./examples/controller"}
@@ -202,8 +209,8 @@ func releasedRecordScenarios(strategy appsv1.DaemonSetUpdateStrategyType, record
 }
 
 // releasedOrderScenarios returns the scenarios for a release whose programs also obey orders.
-func releasedOrderScenarios(strategy appsv1.DaemonSetUpdateStrategyType) []migrationScenario {
-	return append(releasedRecordScenarios(strategy, targetIsStable), migrationScenario{"aborted", func(f *fixture, migrate func()) {
+func releasedOrderScenarios(strategy appsv1.DaemonSetUpdateStrategyType, record undoRecord) []migrationScenario {
+	return append(releasedRecordScenarios(strategy, record), migrationScenario{"aborted", func(f *fixture, migrate func()) {
 		s := policyFixture{f, strategy}
 		s.install(manualCanary+"\nkeepSpec: true", wideBudget)
 		s.waitUntilStable()
