@@ -67,9 +67,8 @@ func tightRollouts() []tightRollout {
 
 // TestTightRollouts compares simulations with kube-scheduler and the stock controller.
 func TestTightRollouts(t *testing.T) {
-	plane := sharedPlane(t)
-	all := controllers()
-	process := all[slices.IndexFunc(all, func(c controller) bool { return c.name == "stock" })].run(t, plane, launch{})
+	t.Parallel()
+	plane, process := stockPlane(t)
 	for name, policy := range map[string]corev1.PreemptionPolicy{"tight-high": corev1.PreemptLowerPriority, "tight-never": corev1.PreemptNever} {
 		class := &schedulingv1.PriorityClass{ObjectMeta: metav1.ObjectMeta{Name: name}, Value: 1000, PreemptionPolicy: &policy}
 		if _, err := plane.Client.SchedulingV1().PriorityClasses().Create(t.Context(), class, metav1.CreateOptions{}); err != nil {

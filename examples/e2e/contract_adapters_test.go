@@ -27,6 +27,7 @@ import (
 
 // TestContract runs the contract tests for adapters on a real API server, without controllers and kubelets.
 func TestContract(t *testing.T) {
+	t.Parallel()
 	plane, err := controlplane.Start(t.Context(), controlplane.Options{Bare: true})
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, plane.Stop()) })

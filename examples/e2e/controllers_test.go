@@ -2,8 +2,6 @@ package e2e_test
 
 import (
 	"fmt"
-	"os"
-	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -11,10 +9,6 @@ import (
 	"github.com/daemonplan/daemonplan/examples/e2e/components"
 	"github.com/daemonplan/daemonplan/examples/e2e/controlplane"
 )
-
-// controllerVariable is the environment variable that selects one controller. If it is not set, the tests run with both
-// controllers, and TestScenarios compares their results.
-const controllerVariable = "DAEMONPLAN_E2E_CONTROLLER"
 
 // controller describes a DaemonSet controller to test.
 type controller struct {
@@ -101,30 +95,15 @@ func (s controller) run(t *testing.T, plane *controlplane.Plane, l launch) *cont
 func start(t *testing.T, process *controlplane.Process) {
 	t.Helper()
 	require.NoError(t, process.Start())
+	t.Cleanup(func() { require.NoError(t, process.Kill()) })
+	logOnFailure(t, process)
+}
+
+func logOnFailure(t *testing.T, process *controlplane.Process) {
+	t.Helper()
 	t.Cleanup(func() {
 		if t.Failed() {
 			t.Logf("log of %s:\n%s", process.Name, process.Tail(6000))
 		}
-		require.NoError(t, process.Kill())
 	})
-}
-
-// forEachController runs a test with each selected controller.
-func forEachController(t *testing.T, test func(t *testing.T, s controller)) {
-	t.Helper()
-	for _, s := range selectedControllers(t) {
-		t.Run(s.name, func(t *testing.T) { test(t, s) })
-	}
-}
-
-func selectedControllers(t *testing.T) []controller {
-	t.Helper()
-	all := controllers()
-	wanted, ok := os.LookupEnv(controllerVariable)
-	if !ok || wanted == "" {
-		return all
-	}
-	i := slices.IndexFunc(all, func(s controller) bool { return s.name == wanted })
-	require.GreaterOrEqual(t, i, 0, "%s=%s names no controller", controllerVariable, wanted)
-	return all[i : i+1]
 }

@@ -46,6 +46,7 @@ func deployPageYAML(t *testing.T) (ds appsv1.DaemonSet, check fluxCheck) {
 
 // TestFluxCheckWaitsLongEnough compares the check with the policy on the same page.
 func TestFluxCheckWaitsLongEnough(t *testing.T) {
+	t.Parallel()
 	ds, check := deployPageYAML(t)
 	require.True(t, check.Wait, "otherwise a Kustomization never evaluates the expressions")
 	spec, err := policy.Parse([]byte(ds.Annotations[policy.Annotation]))

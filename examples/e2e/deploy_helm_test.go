@@ -12,9 +12,6 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 )
 
-// helmVariable is the environment variable with the path of Helm 4.
-const helmVariable = "DAEMONPLAN_E2E_HELM"
-
 // helm deploys a chart that contains only the DaemonSet.
 type helm struct {
 	*fixture
@@ -22,11 +19,11 @@ type helm struct {
 	folder string // contains the folder chart
 }
 
-// newHelm skips the test if the variable is not set. A wrong path fails the test.
+// newHelm skips the test if versionsVariable is not set. A wrong path fails the test.
 func newHelm(s *fixture) helm {
-	h := helm{s, os.Getenv(helmVariable), s.t.TempDir()}
-	if h.path == "" {
-		s.t.Skipf("%s is not set; .ci/kubernetes installs Helm", helmVariable)
+	h := helm{s, filepath.Join(binariesOf("helm"), "helm"), s.t.TempDir()}
+	if os.Getenv(versionsVariable) == "" {
+		s.t.Skipf("%s is not set; .ci/kubernetes installs Helm", versionsVariable)
 	}
 	require.NoError(s.t, os.MkdirAll(filepath.Join(h.folder, "chart", "templates"), 0o700))
 	require.NoError(s.t, os.WriteFile(filepath.Join(h.folder, "chart", "Chart.yaml"), []byte("{apiVersion: v2, name: agent, version: 1.0.0}"), 0o600))
@@ -52,7 +49,7 @@ func (h helm) write(ds *appsv1.DaemonSet) {
 
 // script runs shell commands that use helm and kubectl in the namespace of the fixture.
 func (h helm) script(text string) error {
-	return h.run("sh", "-ec", `helm() { "$`+helmVariable+`" "$@"; }; kubectl() { "$KUBECTL" "$@" --namespace "$HELM_NAMESPACE"; }; `+text)
+	return h.run("sh", "-ec", `helm() { "$`+versionsVariable+`" "$@"; }; kubectl() { "$KUBECTL" "$@" --namespace "$HELM_NAMESPACE"; }; `+text)
 }
 
 // run runs a program beside the chart. The error contains its output.

@@ -12,9 +12,6 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 )
 
-// roundsVariable is the environment variable with the number of rollbacks, and of hotfixes, in TestHelmResults.
-const roundsVariable = "DAEMONPLAN_E2E_ROUNDS"
-
 // newSteeredFixture returns a fixture with three ready nodes.
 func newSteeredFixture(t *testing.T, name string) policyFixture {
 	t.Helper()
@@ -97,7 +94,7 @@ func TestHelmResults(t *testing.T) {
 			s.assertStoredResults()
 		})
 	}
-	rounds := fromEnv(t, roundsVariable, 2)
+	const rounds = 2
 	run("rollbacks", func(s policyFixture, h helm) {
 		for i := range rounds {
 			err := h.release(s.badVersion(i))

@@ -12,8 +12,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/yaml"
-
-	"github.com/daemonplan/daemonplan/examples/e2e/controlplane"
 )
 
 // recommendedPolicy is the recommended policy with a short bake time.
@@ -21,26 +19,8 @@ const recommendedPolicy = tolerantPolicy + "\nkeepSpec: true"
 
 // TestDeployTools runs both programs beside Helm, the apply library of Flux, and operators that restore the template.
 func TestDeployTools(t *testing.T) {
-	plane := sharedPlane(t)
-	run := func(t *testing.T, process *controlplane.Process, strategy appsv1.DaemonSetUpdateStrategyType) {
-		t.Helper()
-		for _, sc := range deployScenarios() {
-			t.Run(sc.name, func(t *testing.T) {
-				t.Parallel()
-				s := newFixture(t, plane, sc.name, sc.nodes)
-				s.controller = process
-				s.waitForNodes(sc.nodes)
-				sc.run(policyFixture{s, strategy})
-			})
-		}
-	}
-	t.Run("controller", func(t *testing.T) {
-		run(t, controllers()[0].run(t, plane, launch{replica: "-deploy"}), appsv1.RollingUpdateDaemonSetStrategyType)
-	})
-	t.Run("steer", func(t *testing.T) {
-		controllers()[1].run(t, plane, launch{replica: "-deploy"})
-		run(t, runSteer(t, plane, "-deploy", withoutLease), appsv1.OnDeleteDaemonSetStrategyType)
-	})
+	t.Parallel()
+	runWithPrograms(t, deployScenarios(), deployScenarios())
 }
 
 func deployScenarios() []policyScenario {

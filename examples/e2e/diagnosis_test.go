@@ -21,6 +21,7 @@ import (
 
 // TestDiagnosis causes faults with the stock controller and real kubelets. dsplan must find each cause in a dump.
 func TestDiagnosis(t *testing.T) {
+	t.Parallel()
 	plane := startPlane(t, controlplane.Options{})
 	s := &fixture{t: t, ctx: t.Context(), plane: plane, client: plane.Client, ns: metav1.NamespaceDefault}
 	s.controller = controllers()[1].run(t, plane, launch{})
@@ -32,8 +33,7 @@ func TestDiagnosis(t *testing.T) {
 		s.waitForJSON("KubeletReady", "/api/v1/nodes/"+s.node(i))
 	}
 	s.createForFaults(realFault.daemonSet)
-	dsplan := filepath.Join(t.TempDir(), "dsplan")
-	runIn(t, "../dsplan", "go", "build", "-buildvcs=false", "-ldflags=-s -w", "-o", dsplan, ".")
+	dsplan := buildProgram(t, "../dsplan")
 	for i, f := range realFaults() {
 		ns := "/v1/namespaces/" + faultNamespace(i)
 		s.waitForJSON(f.happened, "/apis/apps"+ns+"/daemonsets", "/api"+ns+"/pods", "/api"+ns+"/events")
@@ -48,7 +48,7 @@ func TestDiagnosis(t *testing.T) {
 		dump, err := plane.Kubectl(s.ctx, "get", "daemonsets,nodes,pods,controllerrevisions"+events, "-A", "-o", "json")
 		require.NoError(t, err)
 		now := time.Now().Format(time.RFC3339)
-		file := filepath.Join(cmp.Or(os.Getenv("DAEMONPLAN_E2E_DUMPS"), plane.Folder()), name+".json")
+		file := filepath.Join(t.ArtifactDir(), name+".json")
 		require.NoError(t, os.WriteFile(file, []byte(dump), 0o600))
 		for i, f := range realFaults() {
 			if events == "" {

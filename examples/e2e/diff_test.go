@@ -98,8 +98,8 @@ spec: {selector: {matchLabels: {app: %[1]s}}, template: {metadata: {labels: {app
 
 // TestDiffPredictsApply requires that dsplan diff announces new pods exactly when kubectl apply causes them.
 func TestDiffPredictsApply(t *testing.T) {
-	dsplan, dump := filepath.Join(t.TempDir(), "dsplan"), filepath.Join(t.TempDir(), "dump.yaml")
-	runIn(t, "../dsplan", "go", "build", "-buildvcs=false", "-ldflags=-s -w", "-o", dsplan, ".")
+	t.Parallel()
+	dsplan, dump := buildProgram(t, "../dsplan"), filepath.Join(t.TempDir(), "dump.yaml")
 	plane := startPlane(t, controlplane.Options{})
 	s := newFixture(t, plane, "diff", 1)
 	s.controller = controllers()[1].run(t, plane, launch{})

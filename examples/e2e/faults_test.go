@@ -1,9 +1,10 @@
 package e2e_test
 
 import (
+	"flag"
 	"fmt"
 	"math/rand/v2"
-	"os"
+	"strings"
 	"testing"
 	"time"
 
@@ -88,7 +89,7 @@ func faults() []fault {
 
 func TestFaults(t *testing.T) {
 	plane := sharedPlane(t)
-	for _, controller := range ownUnlessSelected(t) {
+	for _, controller := range faultControllers() {
 		for _, fault := range faults() {
 			t.Run(controller.name+"/"+fault.name, func(t *testing.T) {
 				f := newFaultTest(t, plane, controller, fault.name)
@@ -108,14 +109,12 @@ func TestFaults(t *testing.T) {
 	}
 }
 
-// ownUnlessSelected returns the controller that the environment variable selects. If the variable is not set, it
-// returns the controller of this repository.
-func ownUnlessSelected(t *testing.T) []controller {
-	t.Helper()
-	if os.Getenv(controllerVariable) == "" {
-		return controllers()[:1]
+// faultControllers returns our controller. For a comparison, it adds the stock controller if -run names that.
+func faultControllers() []controller {
+	if strings.Contains(flag.Lookup("test.run").Value.String(), "TestFaults/stock") {
+		return controllers()
 	}
-	return selectedControllers(t)
+	return controllers()[:1]
 }
 
 // newFaultTest creates a fixture and starts a controller that connects to the API server through a proxy.

@@ -45,6 +45,7 @@ func footprintSpecs() map[string]string {
 
 // TestFootprintPodsAreLikeStoredPods compares the whole spec, apart from what ignoreUnscheduled names.
 func TestFootprintPodsAreLikeStoredPods(t *testing.T) {
+	t.Parallel()
 	s := newFixture(t, sharedPlane(t), "footprint", 0)
 	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "future", Labels: map[string]string{pool: s.ns}}}
 	for name, fields := range footprintSpecs() {

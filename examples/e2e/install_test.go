@@ -31,6 +31,7 @@ type installation struct {
 
 // TestInstall applies the files of docs/install.md, and reads the metrics that the alert rules name.
 func TestInstall(t *testing.T) {
+	t.Parallel()
 	plane, err := controlplane.Start(t.Context(), controlplane.Options{Bare: true, Users: []controlplane.User{steerUser(), controllers()[0].user}})
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, plane.Stop()) })

@@ -90,6 +90,7 @@ func (n kubeletNode) journal() []runtimeEvent {
 
 // TestKubelet runs a pod from its pull to its deletion, and checks that the kubelet leaves the host alone.
 func TestKubelet(t *testing.T) {
+	t.Parallel()
 	before := hostSettings()
 	s := newFixture(t, sharedPlane(t), "kubelet", 0)
 	node, pods := s.addKubelet(0), s.client.CoreV1().Pods(s.ns)

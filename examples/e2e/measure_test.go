@@ -3,8 +3,6 @@ package e2e_test
 import (
 	"fmt"
 	"os"
-	"os/exec"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -49,7 +47,7 @@ type measuredFixture struct {
 func compareControllers(t *testing.T, nodes int, test func(*measuredFixture)) (own, stock []measurement) {
 	t.Helper()
 	plane := sharedPlane(t)
-	programs := buildPrograms(t, plane.Folder())
+	programs := buildPrograms(t)
 	results := map[string][]measurement{}
 	for _, controller := range controllers() {
 		t.Run(controller.name, func(t *testing.T) {
@@ -76,20 +74,12 @@ func compareControllers(t *testing.T, nodes int, test func(*measuredFixture)) (o
 
 // buildPrograms builds both controllers as separate programs. The test binary also contains the control plane, so a
 // controller that runs from the test binary needs more memory.
-func buildPrograms(t *testing.T, folder string) map[string]string {
+func buildPrograms(t *testing.T) map[string]string {
 	t.Helper()
 	return map[string]string{
-		"daemonplan": buildProgram(t, folder, "github.com/daemonplan/daemonplan/examples/controller"),
-		"stock":      buildProgram(t, folder, "k8s.io/kubernetes/cmd/kube-controller-manager"),
+		"daemonplan": buildProgram(t, "github.com/daemonplan/daemonplan/examples/controller"),
+		"stock":      buildProgram(t, "k8s.io/kubernetes/cmd/kube-controller-manager"),
 	}
-}
-
-func buildProgram(t *testing.T, folder, pkg string) string {
-	t.Helper()
-	program := filepath.Join(folder, "program-"+filepath.Base(pkg))
-	out, err := exec.CommandContext(t.Context(), "go", "build", "-ldflags=-s -w", "-o", program, pkg).CombinedOutput()
-	require.NoError(t, err, "%s", out)
-	return program
 }
 
 func newMeasuredFixture(t *testing.T, plane *controlplane.Plane, controller controller, nodes int) *measuredFixture {

@@ -24,21 +24,14 @@ import (
 	"github.com/daemonplan/daemonplan/examples/e2e/controlplane"
 )
 
-const (
-	// memoryVariable is the environment variable for the number of nodes in TestMemory.
-	memoryVariable = "DAEMONPLAN_E2E_MEMORY"
-	// memoryPolicy is the policy for production, with a short bake time. All DaemonSets in TestMemory have it.
-	memoryPolicy = "{canary: {nodes: 1}, bakeTime: 1s, skipDownNodes: true, maxFailed: {pods: 1, deadline: 5m, rollback: true}, tolerateFailed: 2%, keepSpec: true}"
-)
+// memoryPolicy is the policy for production, with a short bake time. All DaemonSets in TestMemory have it.
+const memoryPolicy = "{canary: {nodes: 1}, bakeTime: 1s, skipDownNodes: true, maxFailed: {pods: 1, deadline: 5m, rollback: true}, tolerateFailed: 2%, keepSpec: true}"
 
 // TestMemory compares the peak memory of both programs with that of the stock controller. It fills a cluster step by step with
 // objects of a realistic size, and starts each program anew after each step.
 func TestMemory(t *testing.T) {
-	nodes := fromEnv(t, memoryVariable, 0)
-	if nodes == 0 {
-		t.Skip(memoryVariable + " is not set")
-	}
-	require.Zero(t, nodes%groups, "%s must be a multiple of %d", memoryVariable, groups)
+	nodes := fromEnv(t, nodesVariable, groups)
+	require.Zero(t, nodes%groups, "%s must be a multiple of %d", nodesVariable, groups)
 	c := newMemoryCluster(t, nodes)
 
 	c.createDaemonSet(c.newAgent(daemonSetName))
@@ -91,9 +84,9 @@ func newMemoryCluster(t *testing.T, nodes int) *memoryCluster {
 	require.NoError(t, plane.Kwok.Kill())
 	plane.Kwok.Args = append(plane.Kwok.Args, "--config=testdata/memory/stage.yaml", "--node-lease-duration-seconds=3600")
 	require.NoError(t, plane.Kwok.Start())
-	c := &memoryCluster{fixture: newFixture(t, plane, "memory", 0), nodeCount: nodes, programs: buildPrograms(t, plane.Folder())}
+	c := &memoryCluster{fixture: newFixture(t, plane, "memory", 0), nodeCount: nodes, programs: buildPrograms(t)}
 	c.witness.Stop() // it would keep each version of each pod
-	c.programs["steer"] = buildProgram(t, plane.Folder(), "github.com/daemonplan/daemonplan/examples/steer")
+	c.programs["steer"] = buildProgram(t, "github.com/daemonplan/daemonplan/examples/steer")
 	node := readMemoryFile[corev1.Node](t, "node.yaml")
 	for i := range 30 { // a kubelet reports up to 50
 		name := fmt.Sprint("registry.example/team/service-", i)

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"os/exec"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -26,9 +25,8 @@ func driverOperatorUser() controlplane.User {
 
 // TestSteeringOperator runs examples/operator/drivers with the permissions of its manifest, beside examples/steer and the stock controller.
 func TestSteeringOperator(t *testing.T) {
-	plane := sharedPlane(t)
-	controllers()[1].run(t, plane, launch{replica: "-drivers"})
-	runSteer(t, plane, "-drivers", withoutLease)
+	t.Parallel()
+	plane, _ := steeredPlane(t)
 	s := driverFixture{newFixture(t, plane, "drivers", 3)}
 	s.controller = startDriverOperator(t, plane)
 	s.waitForNodes(3)
@@ -97,9 +95,7 @@ func startDriverOperator(t *testing.T, plane *controlplane.Plane) *controlplane.
 	kubeconfig, err := plane.Kubeconfig(driverOperatorUser(), plane.Server())
 	require.NoError(t, err)
 	process := plane.Component("drivers", "drivers", "--kubeconfig="+kubeconfig)
-	process.Path = filepath.Join(t.TempDir(), "drivers")
-	output, err := exec.CommandContext(t.Context(), "go", "-C", "../operator", "build", "-ldflags=-s -w", "-o", process.Path, "./drivers").CombinedOutput()
-	require.NoError(t, err, "%s", output)
+	process.Path = buildProgram(t, "../operator/drivers")
 	start(t, process)
 	return process
 }

@@ -21,8 +21,9 @@ import (
 
 // TestPatchNeedsProof gives bad images to pods whose status could hide them after an update in place.
 func TestPatchNeedsProof(t *testing.T) {
-	r := &methodRunner{plane: sharedPlane(t), policy: policyOfClass("")}
-	r.process = controllers()[0].run(t, r.plane, launch{replica: "-proof"})
+	t.Parallel()
+	r := &methodRunner{policy: policyOfClass("")}
+	r.plane, r.process = controlledPlane(t)
 	const canary = "{inPlace: true, canary: {nodes: 1}}"
 	for name, probes := range map[string]func(*appsv1.DaemonSet){
 		"startup-probe":               withProbes(execProbe("check"), nil),

@@ -12,8 +12,8 @@ import (
 
 // TestPolicy updates DaemonSets whose annotation contains a rollout policy.
 func TestPolicy(t *testing.T) {
-	plane := sharedPlane(t)
-	process := controllers()[0].run(t, plane, launch{replica: "-policy"})
+	t.Parallel()
+	plane, process := controlledPlane(t)
 	all := rollingUpdate(intstr.FromString("100%"), intstr.FromInt(0))
 	withPolicy := func(text string) func(*appsv1.DaemonSet) {
 		return func(ds *appsv1.DaemonSet) { ds.Annotations = map[string]string{policy.Annotation: text} }

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"os/exec"
-	"path/filepath"
 	"strings"
 
 	"github.com/daemonplan/daemonplan/daemonset"
@@ -79,8 +78,7 @@ func waitWithoutProgram(s policyFixture) {
 
 // dsplanStatus gives the output of kubectl to dsplan, and follows its advice.
 func dsplanStatus(s policyFixture) {
-	dsplan := filepath.Join(s.t.TempDir(), "dsplan")
-	runIn(s.t, "../dsplan", "go", "build", "-buildvcs=false", "-ldflags=-s -w", "-o", dsplan, ".")
+	dsplan := buildProgram(s.t, "../dsplan")
 	run := func(wantExit int) string {
 		dump, err := s.shell("kubectl get daemonsets,pods,controllerrevisions,nodes -o json")
 		require.NoError(s.t, err)

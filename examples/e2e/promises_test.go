@@ -15,20 +15,24 @@ import (
 
 // TestPromises checks the promises of rollout policies with both programs, while nodes go down, leave and join.
 func TestPromises(t *testing.T) {
-	plane := sharedPlane(t)
+	t.Parallel()
 	both := slices.Concat(
 		blameScenarios(), progressScenarios(), damageScenarios(), stageScenarios(), recordScenarios(), accountScenarios(), abortScenarios(),
 		sequenceScenarios(),
 		badNodeScenarios(), outageScenarios(), // these wait for a minute, and the last parallel tests tend to start first
 	)
+	runWithPrograms(t, slices.Concat(controllerOnlyScenarios(), lastPodsScenarios(), both), slices.Concat(steerOnlyScenarios(), both))
+}
+
+// TestWaitWithoutProgram stops each program, so it cannot be a scenario of TestPromises.
+func TestWaitWithoutProgram(t *testing.T) {
+	plane, sc := sharedPlane(t), policyScenario{"wait", 4, waitWithoutProgram}
 	t.Run("controller", func(t *testing.T) {
-		process := controllers()[0].run(t, plane, launch{replica: "-promises"})
-		runPromises(t, process, appsv1.RollingUpdateDaemonSetStrategyType, slices.Concat(controllerOnlyScenarios(), lastPodsScenarios(), both))
+		sc.play(t, plane, controllers()[0].run(t, plane, launch{replica: "-wait"}), appsv1.RollingUpdateDaemonSetStrategyType)
 	})
 	t.Run("steer", func(t *testing.T) {
-		controllers()[1].run(t, plane, launch{replica: "-promises"})
-		process := runSteer(t, plane, "-promises", withoutLease)
-		runPromises(t, process, appsv1.OnDeleteDaemonSetStrategyType, slices.Concat(steerOnlyScenarios(), both))
+		controllers()[1].run(t, plane, launch{replica: "-wait"})
+		sc.play(t, plane, runSteer(t, plane, "-wait", withoutLease), appsv1.OnDeleteDaemonSetStrategyType)
 	})
 }
 
@@ -44,21 +48,29 @@ type policyScenario struct {
 	run   func(s policyFixture)
 }
 
-func runPromises(t *testing.T, process *controlplane.Process, strategy appsv1.DaemonSetUpdateStrategyType, scenarios []policyScenario) {
+func (sc policyScenario) play(t *testing.T, plane *controlplane.Plane, program *controlplane.Process, strategy appsv1.DaemonSetUpdateStrategyType) {
 	t.Helper()
-	run := func(t *testing.T, sc policyScenario) {
-		t.Helper()
-		s := newFixture(t, sharedPlane(t), sc.name, sc.nodes)
-		s.controller = process
-		s.waitForNodes(sc.nodes)
-		sc.run(policyFixture{s, strategy})
-	}
-	// This scenario stops the program, so it ends before the others start.
-	t.Run("wait", func(t *testing.T) { run(t, policyScenario{"wait", 4, waitWithoutProgram}) })
-	for _, sc := range scenarios {
-		t.Run(sc.name, func(t *testing.T) {
+	s := newFixture(t, plane, sc.name, sc.nodes)
+	s.controller = program
+	s.waitForNodes(sc.nodes)
+	sc.run(policyFixture{s, strategy})
+}
+
+// runWithPrograms runs the scenarios of both programs in parallel.
+func runWithPrograms(t *testing.T, ofController, ofSteer []policyScenario) {
+	t.Helper()
+	for _, sc := range ofController {
+		t.Run("controller/"+sc.name, func(t *testing.T) {
 			t.Parallel()
-			run(t, sc)
+			plane, program := controlledPlane(t)
+			sc.play(t, plane, program, appsv1.RollingUpdateDaemonSetStrategyType)
+		})
+	}
+	for _, sc := range ofSteer {
+		t.Run("steer/"+sc.name, func(t *testing.T) {
+			t.Parallel()
+			plane, program := steeredPlane(t)
+			sc.play(t, plane, program, appsv1.OnDeleteDaemonSetStrategyType)
 		})
 	}
 }

@@ -2,9 +2,7 @@ package e2e_test
 
 import (
 	"encoding/json"
-	"os"
 	"os/exec"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -52,13 +50,12 @@ func TestProgramUpgrade(t *testing.T) {
 }
 
 func (r release) upgrade(t *testing.T) {
-	released := r.build(t)
 	plane := sharedPlane(t)
 	if r.hasPlugin {
 		t.Run("hand-back", func(t *testing.T) {
 			s := newGuardFixture(t)
 			s.reset(1)
-			cmd := exec.CommandContext(t.Context(), filepath.Join(released, components.Plugin), "hand-back", daemonSetName, "--namespace", s.ns)
+			cmd := exec.CommandContext(t.Context(), r.Program(t, components.Plugin), "hand-back", daemonSetName, "--namespace", s.ns)
 			cmd.Env = plane.KubectlCommand(t.Context()).Env
 			out, err := cmd.CombinedOutput()
 			require.NoError(t, err, "%s", out)
@@ -68,7 +65,7 @@ func (r release) upgrade(t *testing.T) {
 	upgrade := func(t *testing.T, process *controlplane.Process, program string, scenarios []migrationScenario) {
 		t.Helper()
 		present := process.Path
-		process.Path = filepath.Join(released, program)
+		process.Path = r.Program(t, program)
 		start(t, process)
 		runMigrations(t, plane, []migration{{"upgrade", func() {
 			require.NoError(t, process.Stop())
@@ -85,34 +82,6 @@ func (r release) upgrade(t *testing.T) {
 	t.Run("controller", func(t *testing.T) {
 		upgrade(t, controllers()[0].process(t, plane, launch{replica: "-" + r.Name}), "controller", r.controller)
 	})
-}
-
-// build returns a folder with the programs of the release.
-func (r release) build(t *testing.T) string {
-	t.Helper()
-	if _, err := os.Stat("../../.git"); err != nil {
-		t.Skipf("the test builds commit %s, so it needs a git clone: %v", r.Name, err)
-	}
-	source, programs := t.TempDir(), t.TempDir()
-	archive := filepath.Join(source, "source.tar")
-	runIn(t, "../..", "git", "archive", "--output="+archive, r.Name)
-	runIn(t, source, "tar", "-xf", archive)
-	t.Setenv("GOWORK", filepath.Join(source, "go.work"))
-	args := []string{"build", "-buildvcs=false", "-ldflags=-s -w", "-o", programs, "./examples/steer", "./examples/controller"}
-	if r.hasPlugin {
-		args = append(args, "./examples/kubectl-dsplan")
-	}
-	runIn(t, source, "go", args...)
-	return programs
-}
-
-// runIn runs a command in a folder.
-func runIn(t *testing.T, folder, name string, args ...string) {
-	t.Helper()
-	cmd := exec.CommandContext(t.Context(), name, args...)
-	cmd.Dir = folder
-	out, err := cmd.CombinedOutput()
-	require.NoError(t, err, "%s\n%s", cmd, out)
 }
 
 func releasedSteerScenarios() []migrationScenario {

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+
+	"github.com/daemonplan/daemonplan/examples/e2e/controlplane"
 )
 
 // scenario tests one use of a DaemonSet. It runs once with every controller, in its own fixture and in parallel with
@@ -25,16 +27,15 @@ func scenarios() []scenario {
 }
 
 func TestScenarios(t *testing.T) {
-	plane := sharedPlane(t)
+	t.Parallel()
 	var mu sync.Mutex
 	results := map[string]map[string]string{} // by scenario and controller
-	forEachController(t, func(t *testing.T, controller controller) {
+	run := func(t *testing.T, controller string, plane *controlplane.Plane, process *controlplane.Process) {
 		t.Helper()
-		process := controller.run(t, plane, launch{})
 		for _, sc := range scenarios() {
 			t.Run(sc.name, func(t *testing.T) {
 				t.Parallel()
-				s := newFixture(t, plane, sc.name+"-"+controller.name, sc.nodes)
+				s := newFixture(t, plane, sc.name+"-"+controller, sc.nodes)
 				s.controller = process
 				sc.run(s)
 				mu.Lock()
@@ -42,15 +43,23 @@ func TestScenarios(t *testing.T) {
 				if results[sc.name] == nil {
 					results[sc.name] = map[string]string{}
 				}
-				results[sc.name][controller.name] = s.results.String()
+				results[sc.name][controller] = s.results.String()
 			})
 		}
+	}
+	t.Run("daemonplan", func(t *testing.T) {
+		plane, process := controlledPlane(t)
+		run(t, "daemonplan", plane, process)
+	})
+	t.Run("stock", func(t *testing.T) {
+		plane, process := stockPlane(t)
+		run(t, "stock", plane, process)
 	})
 	for _, sc := range scenarios() {
 		by := results[sc.name]
 		own, ok := by["daemonplan"]
 		stock, both := by["stock"]
-		if ok && both { // false if only one controller was selected
+		if ok && both { // false if -run selects only one controller
 			assert.Equal(t, stock, own, "scenario %s: the answers of stock (expected) and daemonplan (actual)", sc.name)
 		}
 	}

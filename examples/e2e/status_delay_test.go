@@ -14,8 +14,8 @@ import (
 // TestRolloutStatusWaitsForMissingPod covers a script that changes something and runs "kubectl rollout status". The new pod never fits.
 // The test measures no time. Instead, the sync that creates the pod must write the status, which therefore does not count that pod yet.
 func TestRolloutStatusWaitsForMissingPod(t *testing.T) {
-	plane := sharedPlane(t)
-	process := controllers()[0].run(t, plane, launch{})
+	t.Parallel()
+	plane, process := controlledPlane(t)
 	enable := func(node *corev1.Node) { node.Labels["agent"] = "on" }
 	for name, change := range map[string]func(*fixture){
 		"labeled-node": func(s *fixture) { s.changeNode(s.node(1), enable) },

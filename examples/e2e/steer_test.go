@@ -27,9 +27,8 @@ import (
 
 // TestSteer updates DaemonSets with examples/steer beside the stock controller. Both run for all scenarios at the same time.
 func TestSteer(t *testing.T) {
-	plane := sharedPlane(t)
-	controllers()[1].run(t, plane, launch{replica: "-steered"})
-	process := runSteer(t, plane, "", withoutLease)
+	t.Parallel()
+	plane, process := steeredPlane(t)
 	for _, sc := range slices.Concat(steerPolicyScenarios(), steerRollbackScenarios(), steerNodeScenarios()) {
 		t.Run(sc.name, func(t *testing.T) {
 			t.Parallel()

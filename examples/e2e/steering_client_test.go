@@ -22,6 +22,7 @@ import (
 
 // TestSteeringClient checks what steering.Client promises, with both adapters.
 func TestSteeringClient(t *testing.T) {
+	t.Parallel()
 	plane := sharedPlane(t)
 	for name, newClient := range map[string]func(*rest.Config) steering.Client{
 		"client-go": func(c *rest.Config) steering.Client { return &clientgo.API{Client: kubernetes.NewForConfigOrDie(c)} },

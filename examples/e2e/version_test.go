@@ -9,6 +9,7 @@ import (
 
 // TestVersion checks the Kubernetes version of the control plane.
 func TestVersion(t *testing.T) {
+	t.Parallel()
 	version, err := sharedPlane(t).Client.Discovery().ServerVersion()
 	require.NoError(t, err)
 	t.Logf("API server: %+v", *version)

@@ -12,7 +12,7 @@ import (
 	"github.com/daemonplan/daemonplan/examples/e2e/controlplane"
 )
 
-// versionsVariable is the environment variable that names a folder with other versions of Kubernetes.
+// versionsVariable is the environment variable that names a folder with other versions of Kubernetes, and Helm.
 const versionsVariable = "DAEMONPLAN_E2E_VERSIONS"
 
 // installedVersions returns the names of the versions, such as v1.25. It skips the test if the variable is not set.
@@ -35,18 +35,6 @@ func installedVersions(t *testing.T) []string {
 }
 
 func binariesOf(name string) string { return filepath.Join(os.Getenv(versionsVariable), name, "bin") }
-
-// startPlane starts a control plane for one test, with the users and permissions of both programs.
-func startPlane(t *testing.T, opts controlplane.Options) *controlplane.Plane {
-	t.Helper()
-	opts.Users = []controlplane.User{controllers()[0].user, steerUser()}
-	opts.Counted = opts.Users
-	plane, err := controlplane.Start(t.Context(), opts)
-	require.NoError(t, err)
-	t.Cleanup(func() { require.NoError(t, plane.Stop()) })
-	require.NoError(t, grant(plane))
-	return plane
-}
 
 // steerProcess returns the process of examples/steer without starting it. Its lease has the default durations.
 func steerProcess(t *testing.T, plane *controlplane.Plane, args ...string) *controlplane.Process {

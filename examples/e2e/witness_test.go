@@ -16,6 +16,7 @@ import (
 // TestWitness checks that the witness reports violations. The test acts as a faulty controller, which creates two pods
 // for one node and none for the other node.
 func TestWitness(t *testing.T) {
+	t.Parallel()
 	s := newFixture(t, sharedPlane(t), "witness", 2)
 	s.allowed = append(s.allowed, witness.Duplicate, witness.Missing)
 	ds := s.create()
