@@ -8,15 +8,16 @@ import (
 
 	"github.com/daemonplan/daemonplan/clusterapi"
 	"github.com/daemonplan/daemonplan/clusterapi/fake"
+	"github.com/daemonplan/daemonplan/internal/testing/gen"
 )
 
 // TestCrash lets the controller crash at every single write of a rollout and an update, before and after
-// the write takes effect.
+// the write takes effect. A small run takes every fifth write.
 func TestCrash(t *testing.T) {
 	for _, deterministic := range []bool{false, true} {
 		for _, when := range []fake.When{fake.Before, fake.After} {
 			writes := 0
-			for crashed := true; crashed; writes++ {
+			for crashed := true; crashed; writes += gen.Stride() {
 				w := newTestCluster(t, 4, func(c *clusterapi.Config) { c.DeterministicNames = deterministic })
 				w.client.Inject(fake.Fault{Call: fake.AnyWrite, Skip: writes, When: when, Crash: true})
 				crashed = w.updateWithCrash(deterministic)

@@ -125,7 +125,7 @@ func (w *testCluster) trueStatus() (s appsv1.DaemonSetStatus) {
 // TestLateStatusDeceivesNoReader changes nodes, pods and the template at random. Some pods lose their readiness, or never get it.
 func TestLateStatusDeceivesNoReader(t *testing.T) {
 	setbacks, late := map[string]int{}, 0
-	for seed := range uint64(gen.Seeds(12, 200)) {
+	for seed := range uint64(gen.Sample(gen.Seeds(12, 200))) {
 		random := rand.New(rand.NewPCG(seed, 2))
 		configure := func(cfg *clusterapi.Config) { cfg.StatusDelay, cfg.Incremental = 5*time.Second, seed%2 == 0 }
 		w := newCompleteCluster(t, configure)

@@ -13,12 +13,14 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/plantest"
+	"github.com/daemonplan/daemonplan/internal/testing/gen"
 	"github.com/daemonplan/daemonplan/placement/fit"
 )
 
 // TestMemoryOfPlan covers DaemonSets of 250 KB that match no node. The plan must not contain evidence about every term for
 // every node.
 func TestMemoryOfPlan(t *testing.T) {
+	gen.SkipInSmallRun(t)
 	const nodes = 200
 	tests := []struct {
 		name string

@@ -196,6 +196,7 @@ func measureChanges(b *testing.B, p *loadedPlanner, change repeatedChange, round
 // TestPlannerAllocations checks that a change and the next plan need few allocations in a large
 // cluster.
 func TestPlannerAllocations(t *testing.T) {
+	gen.SkipInSmallRun(t)
 	for _, bc := range plannerBenchCases() {
 		p := newLoadedPlanner(t, bc.make(5_000))
 		for _, change := range repeatedChanges(p) {
@@ -222,6 +223,7 @@ func TestPlannerAllocations(t *testing.T) {
 // TestPlannerMemory checks that the memory of a Planner grows with the number of nodes and pods, but
 // not with the number of changes.
 func TestPlannerMemory(t *testing.T) {
+	gen.SkipInSmallRun(t)
 	const nodes = 20_000
 	c := plannerBenchCases()[1].make(nodes)
 	before := heapSize()

@@ -13,6 +13,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/daemonplan/daemonplan/internal/testing/gen"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -175,7 +176,7 @@ func TestDecideWithPolicy(t *testing.T) {
 // TestPolicyProperties compares the results for random nodes under random policies with the limits of these policies.
 func TestPolicyProperties(t *testing.T) {
 	seen := counter{}
-	for seed := range uint64(3000) {
+	for seed := range uint64(gen.Sample(3000)) {
 		rng := rand.New(rand.NewPCG(seed, 3))
 		in := decodeInput(randomBytes(rng))
 		terms, nodes := map[string]rollout.Terms{}, map[string]rollout.Node{}

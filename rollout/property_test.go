@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/daemonplan/daemonplan/internal/testing/gen"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -32,7 +33,7 @@ func properties() map[string]func(t *testing.T, in rollout.Input, seen counter) 
 }
 
 func TestDecideProperties(t *testing.T) {
-	const runs = 2000
+	runs := gen.Sample(2000)
 	for name, check := range properties() {
 		t.Run(name, func(t *testing.T) {
 			seen := counter{}

@@ -51,6 +51,7 @@ func changed(t *testing.T, c gen.Case, change func(*appsv1.DaemonSet)) daemonset
 
 // TestReportsAgreeWithPlans makes many kinds of changes and compares the effects with the two plans.
 func TestReportsAgreeWithPlans(t *testing.T) {
+	gen.SkipInSmallRun(t)
 	seen := map[diff.Effect]int{}
 	changes := map[string]func(*appsv1.DaemonSet){
 		"image": func(s *appsv1.DaemonSet) {

@@ -19,6 +19,7 @@ import (
 	kjson "k8s.io/apimachinery/pkg/runtime/serializer/json"
 
 	"github.com/daemonplan/daemonplan/daemonset/dump"
+	"github.com/daemonplan/daemonplan/internal/testing/gen"
 )
 
 // bigPod returns a pod of about 4 KB, of which plans read little.
@@ -103,6 +104,7 @@ func memoryOf(call func()) (peak, rest int) {
 
 // TestReadNeedsLittleMemory checks that no form of a dump needs much more memory than its text.
 func TestReadNeedsLittleMemory(t *testing.T) {
+	gen.SkipInSmallRun(t)
 	require.NoError(t, (&dump.Cluster{}).Read("small", strings.NewReader(all+"---\n"+podJSON))) // fills the caches of the decoders
 	for name, text := range bigDumps(t, 300) {
 		t.Run(name, func(t *testing.T) {

@@ -191,6 +191,7 @@ func TestAuditBlame(t *testing.T) {
 
 // TestRandomBlame simulates an update and its undo beside sick nodes, with tolerances and pools. Both must end, and pass the audit.
 func TestRandomBlame(t *testing.T) {
+	gen.SkipInSmallRun(t)
 	reasons := map[rollout.Reason]int{}
 	for seed := range uint64(gen.Seeds(60, 1500)) {
 		random := rand.New(rand.NewPCG(seed, 1))

@@ -14,6 +14,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/diff"
 	"github.com/daemonplan/daemonplan/daemonset/simulate"
+	"github.com/daemonplan/daemonplan/internal/testing/gen"
 	"github.com/daemonplan/daemonplan/rollout"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
@@ -60,7 +61,7 @@ func TestMethods(t *testing.T) {
 				whole := runAudited(t, sixNodes(), o)
 				assert.Regexp(t, "(?s)"+want, simulate.Report(whole))
 				first := o
-				for first.Limit = time.Second; first.Limit < whole.Duration; first.Limit += 5 * time.Second {
+				for first.Limit = time.Second; first.Limit < whole.Duration; first.Limit += time.Duration(gen.Stride()) * 5 * time.Second {
 					r := runAudited(t, runAudited(t, sixNodes(), first).Final, o)
 					require.Equal(t, simulate.Complete, r.Outcome, "from %s", first.Limit)
 					if text == "prePull: true" {

@@ -200,8 +200,9 @@ func randomPolicy(seed uint64) rollout.Policy {
 
 // TestRandomPolicies simulates random clusters under random policies. Every plan must pass the audit.
 func TestRandomPolicies(t *testing.T) {
+	gen.SkipInSmallRun(t)
 	plans, outcomes := 0, map[simulate.Outcome]int{}
-	for seed := range uint64(gen.Sample(gen.Seeds(100, 1000))) {
+	for seed := range uint64(gen.Seeds(100, 1000)) {
 		c := gen.Make(gen.Bytes(seed), gen.Options{Nodes: 30, Lenient: seed%3 == 0, Rewritten: true})
 		o := simulate.Options{Model: model(seed), Seed: seed, Plan: c.Options, Limit: time.Hour, Work: 20_000}
 		o.Model.NodeLossRate = float64(seed%4) / 10

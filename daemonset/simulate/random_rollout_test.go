@@ -46,6 +46,7 @@ func TestRandomRolloutsPassTheAudit(t *testing.T) {
 
 // TestRandomHistoriesPassTheAudit lets undos, fixes, aborts and retries follow each other, with new faults each time.
 func TestRandomHistoriesPassTheAudit(t *testing.T) {
+	gen.SkipInSmallRun(t)
 	seen := map[string]int{}
 	for seed := range uint64(gen.Seeds(50, 2000)) {
 		r := rand.New(rand.NewPCG(seed, 7))

@@ -129,6 +129,7 @@ func TestAuditReturnAfterUndo(t *testing.T) {
 // TestRandomRejections aborts the update of random clusters at a random time, and retries it. Every plan must pass the audit, and
 // no reader may report success in between.
 func TestRandomRejections(t *testing.T) {
+	gen.SkipInSmallRun(t)
 	specs := []string{"keepSpec: true", keepSpec, keepSpec + "canary: {nodes: 1}\nskipDownNodes: true\ntolerateFailed: 10%", "partition: 2", keepSpec + "prePull: true"}
 	seen := map[string]int{}
 	for seed := range uint64(gen.Seeds(100, 1000)) {

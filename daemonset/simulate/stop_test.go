@@ -12,6 +12,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset/plantest"
 	"github.com/daemonplan/daemonplan/daemonset/simulate"
+	"github.com/daemonplan/daemonplan/internal/testing/gen"
 )
 
 // TestStopped checks that a stopped simulation returns the state that it has reached.
@@ -58,6 +59,7 @@ func TestWork(t *testing.T) {
 
 // TestDefaultWork checks that the default is enough for clusters ten times larger than this one, even if pods fail.
 func TestDefaultWork(t *testing.T) {
+	gen.SkipInSmallRun(t)
 	model := simulate.DefaultModel()
 	model.FailureRate = 0.1
 	for _, s := range []strategy{{unavailable: "1", minReady: 10}, {unavailable: "10%", minReady: 10}, {surge: "10%", minReady: 10}} {

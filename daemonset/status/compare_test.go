@@ -224,7 +224,8 @@ func TestHeadlineNamesTheDifference(t *testing.T) {
 
 // TestRandomFaultsHaveNoPattern breaks random nodes of clusters with pools, zones and versions. Each difference is a false alarm.
 func TestRandomFaultsHaveNoPattern(t *testing.T) {
-	clusters := gen.Sample(600)
+	gen.SkipInSmallRun(t)
+	const clusters = 600
 	random := rand.New(rand.NewPCG(1, 2)) //nolint:gosec // seeded on purpose
 	alarms, tempting := 0, 0
 	for range clusters {

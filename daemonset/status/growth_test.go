@@ -15,6 +15,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset/plantest"
 	"github.com/daemonplan/daemonplan/daemonset/status"
 	"github.com/daemonplan/daemonplan/daemonset/summary"
+	"github.com/daemonplan/daemonplan/internal/testing/gen"
 	"github.com/daemonplan/daemonplan/placement/fit"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
@@ -64,6 +65,7 @@ func textsOf(t *testing.T, s daemonset.Snapshot, o daemonset.Options) map[string
 }
 
 func TestTextDoesNotGrowWithNodes(t *testing.T) {
+	gen.SkipInSmallRun(t)
 	const longerNumbers = 100 // bytes, also for "and 95 more"
 	for _, f := range faults() {
 		t.Run(f.name, func(t *testing.T) {

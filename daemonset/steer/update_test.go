@@ -203,7 +203,7 @@ func TestUpdate(t *testing.T) {
 		"{waves: [{topology.kubernetes.io/zone: z2}, {topology.kubernetes.io/zone: z0}]}", "skipDownNodes: true",
 		"{canary: {nodes: 2}, perGroup: {nodeLabel: topology.kubernetes.io/zone, maxUnavailable: 1}, maxFailed: {pods: 3, deadline: 10m}}",
 	}
-	for seed := range uint64(gen.Seeds(21, 210)) {
+	for seed := range uint64(gen.Sample(gen.Seeds(21, 210))) {
 		budget := 1 + int(seed%3)
 		c := newCluster(t, seed, fmt.Sprint(budget), policies[seed%7])
 		c.update("agent:v2")

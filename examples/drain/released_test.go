@@ -22,7 +22,7 @@ import (
 )
 
 // programVariable makes the test binary run the program instead of the tests.
-const programVariable = "DAEMONPLAN_TEST_DRAIN"
+const programVariable = "DAEMONPLAN_TEST_PROGRAM"
 
 func TestMain(m *testing.M) {
 	if os.Getenv(programVariable) != "" {

@@ -14,46 +14,42 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/daemonplan/daemonplan/internal/testing/gen"
+	"github.com/daemonplan/daemonplan/internal/testing/releases"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"go.yaml.in/yaml/v3"
 )
 
 // TestCompareWithReleases fails if dsplan has lost a JSON key of a release or has another exit status, unless
-// testdata/corrected.yaml names that. ".ci/run outputs" builds the programs, and runs it.
+// testdata/corrected.yaml names that. Each release is a subtest.
 func TestCompareWithReleases(t *testing.T) {
-	dir := os.Getenv("DAEMONPLAN_DSPLANS")
-	if dir == "" {
-		t.Skip("run .ci/run outputs")
-	}
+	gen.SkipInSmallRun(t)
+	program := filepath.Join(t.TempDir(), "dsplan")
+	out, err := exec.CommandContext(t.Context(), "go", "build", "-buildvcs=false", "-ldflags=-s -w", "-o", program, ".").CombinedOutput()
+	require.NoError(t, err, "%s", out)
 	t.Chdir("testdata")
-	releases, err := os.ReadDir(filepath.Join(dir, "released"))
-	require.NoError(t, err)
-	require.NotEmpty(t, releases)
+	lines := commandLines(t)
+	present := answersOf(t, program, lines)
 	var found []difference
-	compared, lines := map[string]int{}, commandLines(t)
-	for _, line := range lines {
-		present := start(t, filepath.Join(dir, "present"), line)
-		var running []func() answer
-		for _, release := range releases {
-			running = append(running, start(t, filepath.Join(dir, "released", release.Name()), line))
-		}
-		now := present()
-		for i, release := range releases {
-			old := running[i]()
-			compared[release.Name()] += min(len(old.values), 1)
-			for _, change := range old.changesIn(now) {
-				found = append(found, difference{release.Name(), line.args[0], line.input, change})
+	leftOut := map[string]bool{}
+	for _, release := range releases.All() {
+		leftOut[release.Name] = true
+		t.Run(release.Name, func(t *testing.T) {
+			withJSON := 0
+			for i, old := range answersOf(t, release.Program(t, "dsplan"), lines) {
+				withJSON += min(len(old.values), 1)
+				for _, change := range old.changesIn(present[i]) {
+					found = append(found, difference{release.Name, lines[i].args[0], lines[i].input, change})
+				}
 			}
-		}
+			assert.Greater(t, withJSON, len(lines)/2, "most commands must give JSON")
+			delete(leftOut, release.Name)
+		})
 	}
-	for _, release := range releases {
-		assert.Greater(t, compared[release.Name()], len(lines)/2, "most commands must give JSON in %s", release.Name())
-	}
-	t.Logf("%d commands; with JSON: %v", len(lines), compared)
 	var corrections []correction
 	require.NoError(t, yaml.Unmarshal([]byte(textOf(t, "corrected.yaml")), &corrections))
-	for _, fault := range faultsOf(found, corrections) {
+	for _, fault := range faultsOf(found, corrections, leftOut) {
 		t.Error(fault)
 	}
 }
@@ -117,19 +113,19 @@ type answer struct {
 	values map[string]string // by paths such as "demo/agent .nodes[].reason"; empty for an object or a list
 }
 
-// start starts a program, and returns a function that waits for its answer.
-func start(t *testing.T, program string, line commandLine) func() answer {
+// answersOf runs a program with each command line.
+func answersOf(t *testing.T, program string, lines []commandLine) (answers []answer) {
 	t.Helper()
-	var out bytes.Buffer
-	cmd := exec.CommandContext(t.Context(), program, line.args...)
-	cmd.Stdout, cmd.Env = &out, append(os.Environ(), "GOGC=400", "GOMAXPROCS=1")
-	require.NoError(t, cmd.Start())
-	return func() answer {
-		if err, exit := cmd.Wait(), (*exec.ExitError)(nil); !errors.As(err, &exit) {
+	for _, line := range lines {
+		cmd := exec.CommandContext(t.Context(), program, line.args...)
+		cmd.Env = append(os.Environ(), "GOGC=400", "GOMAXPROCS=1")
+		out, err := cmd.Output()
+		if exit := (*exec.ExitError)(nil); !errors.As(err, &exit) {
 			require.NoError(t, err)
 		}
-		return parseAnswer(t, cmd.ProcessState.ExitCode(), out.Bytes())
+		answers = append(answers, parseAnswer(t, cmd.ProcessState.ExitCode(), out))
 	}
+	return answers
 }
 
 func parseAnswer(t *testing.T, status int, out []byte) answer {
@@ -199,7 +195,8 @@ func (c correction) allows(d difference) bool {
 }
 
 // faultsOf names the parts of corrections that no difference needs, and the differences that no correction allows.
-func faultsOf(found []difference, corrections []correction) (faults []string) {
+// leftOut has the releases that were not compared.
+func faultsOf(found []difference, corrections []correction, leftOut map[string]bool) (faults []string) {
 	allowed := map[difference]bool{}
 	for _, c := range corrections {
 		used := map[string]bool{}
@@ -207,6 +204,9 @@ func faultsOf(found []difference, corrections []correction) (faults []string) {
 			if c.allows(d) {
 				allowed[d], used[d.release], used[d.command], used[d.input], used[d.change] = true, true, true, true, true
 			}
+		}
+		if slices.ContainsFunc(c.Releases, func(name string) bool { return leftOut[name] }) {
+			continue // that release can need each part
 		}
 		for _, part := range slices.Concat(c.Releases, c.Commands, c.Inputs, c.Changes) {
 			if !used[part] {
@@ -230,9 +230,12 @@ func TestComparisonFindsChanges(t *testing.T) {
 
 	found := []difference{{"r", "plan", "a", ".x"}, {"r", "plan", "b", ".x"}, {"r", "plan", "b", "value of .y"}}
 	c := correction{Why: "wrong", Releases: []string{"r"}, Commands: []string{"plan"}, Inputs: []string{"a", "c"}, Changes: []string{".x"}}
-	assert.Equal(t, []string{`remove "c" from the correction "wrong"`, "since r, plan b: lost or changed: .x"}, faultsOf(found, []correction{c}))
+	assert.Equal(t, []string{`remove "c" from the correction "wrong"`, "since r, plan b: lost or changed: .x"}, faultsOf(found, []correction{c}, nil))
+	both := c
+	both.Releases = []string{"r", "left out"}
+	assert.Equal(t, []string{"since r, plan b: lost or changed: .x"}, faultsOf(found, []correction{both}, map[string]bool{"left out": true}))
 	c.Inputs = []string{"a", "b"}
-	assert.Empty(t, faultsOf(found, []correction{c}))
+	assert.Empty(t, faultsOf(found, []correction{c}, nil))
 	c.Why = ""
-	assert.NotEmpty(t, faultsOf(found, []correction{c}))
+	assert.NotEmpty(t, faultsOf(found, []correction{c}, nil))
 }

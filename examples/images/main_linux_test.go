@@ -23,12 +23,11 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// TestImages builds and pushes the images for this machine, and runs their programs. With DAEMONPLAN_ALL_ARCHITECTURES=1, it
-// also checks the other images.
+// TestImages builds and pushes the images, and runs the programs of those for this machine. With -short, it builds only these.
 func TestImages(t *testing.T) {
 	t.Setenv("CGO_ENABLED", "1") // the images must be static in any environment
 	o := withRegistry(t, registry.New(registry.Logger(log.New(io.Discard, "", 0))))
-	if os.Getenv("DAEMONPLAN_ALL_ARCHITECTURES") != "" {
+	if !testing.Short() {
 		o.architectures = []string{"amd64", "arm64"}
 	}
 	require.NoError(t, o.run(nil))

@@ -20,10 +20,10 @@ import (
 )
 
 // TestDifferential compares plans with stock syncs for random snapshots. It runs for DAEMONPLAN_SECONDS seconds and starts
-// with the seed DAEMONPLAN_SEED. It shows a difference with the smallest snapshot that has it.
+// with the seed DAEMONPLAN_FIRST_SEED. It shows a difference with the smallest snapshot that has it.
 func TestDifferential(t *testing.T) {
 	deadline := time.Now().Add(time.Duration(number(t, "DAEMONPLAN_SECONDS", 20)) * time.Second)
-	seed := uint64(number(t, "DAEMONPLAN_SEED", 1))
+	seed := uint64(number(t, "DAEMONPLAN_FIRST_SEED", 1))
 	total, withWrites, errors := 0, 0, 0
 	for ; time.Now().Before(deadline) && errors < 10; seed++ {
 		c := gen.Make(gen.Bytes(seed), gen.Options{Lenient: seed%2 == 0})

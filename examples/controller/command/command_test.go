@@ -24,7 +24,7 @@ import (
 )
 
 // runAsProgram is an environment variable that turns the test binary into the program.
-const runAsProgram = "DAEMONPLAN_TEST_CONTROLLER"
+const runAsProgram = "DAEMONPLAN_TEST_PROGRAM"
 
 func TestMain(m *testing.M) {
 	if os.Getenv(runAsProgram) != "" {

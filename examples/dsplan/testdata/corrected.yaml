@@ -1,4 +1,4 @@
-# The differences between dsplan and its releases that are corrected results. ".ci/run outputs" fails for any other one, and
+# The differences between dsplan and its releases that are corrected results. ".ci/run compatibility" fails for any other one, and
 # for each word of these lists that no difference needs. An entry allows each combination of its lists. A change is one of:
 #
 #   .report.until     a lost JSON key
@@ -9,7 +9,7 @@
 # A new entry also belongs in the changelog.
 
 - why: An archive that is cut off is an error again. Objects can follow a log.
-  releases: ["85f1929"]
+  releases: ["85f19297"]
   commands: [diff, explain, plan, simulate, status]
   inputs: [bundles/cut-tar]
   changes: [exit 0 to 1, object]
@@ -21,13 +21,13 @@
   changes: [".nodes[].obstacles[].label"]
 
 - why: If old pods fail together with new ones, the update waits with CauseUnclear, and blames no release.
-  releases: ["1883398", "85f1929"]
+  releases: ["1883398", "85f19297"]
   commands: [explain, plan, simulate, status]
   inputs: [rollouts/unready-old-pods-ignore-limits.yaml]
   changes: [".nodes[].story", .report.rollout.failed, .report.until, .rollout.failed, .rollout.wayBack]
 
 - why: A new pod that has not been ready once in two deadlines is Stalled, even if old pods fail too.
-  releases: ["1883398", "85f1929", "13fe684"]
+  releases: ["1883398", "85f19297", "13fe684e"]
   commands: [status]
   inputs: [rollouts/unready-old-pods-ignore-limits.yaml]
   changes: [exit 3 to 4]

@@ -1,15 +1,12 @@
 package errorrates_test
 
 import (
-	"cmp"
 	"maps"
-	"os"
 	"slices"
-	"strconv"
 	"testing"
 	"time"
 
-	"github.com/stretchr/testify/require"
+	"github.com/daemonplan/daemonplan/internal/testing/gen"
 )
 
 // tally sums up the trials of a scenario.
@@ -57,7 +54,7 @@ func BenchmarkDisguised(b *testing.B) { benchmark(b, disguised, recommended) }
 
 func benchmark(b *testing.B, kinds []release, rules ...rule) {
 	b.Helper()
-	first, seeds := number(b, "DAEMONPLAN_FIRST_SEED", 0), number(b, "DAEMONPLAN_SEEDS", 200)
+	first, seeds := gen.SeedRange(200)
 	for _, p := range []profile{calm, spot} {
 		for _, size := range []int{1, 2, 3, 5, 10, 20, 100, 1000} {
 			for _, rule := range rules {
@@ -66,7 +63,7 @@ func benchmark(b *testing.B, kinds []release, rules ...rule) {
 					b.Run(s.String(), func(b *testing.B) {
 						var sum tally
 						for b.Loop() {
-							sum = s.measure(b, first, s.trials(seeds))
+							sum = s.measure(b, uint64(first), s.trials(uint64(seeds)))
 						}
 						sum.report(b, release)
 					})
@@ -114,11 +111,4 @@ func (sum tally) report(b *testing.B, r release) {
 		seeds := sum.wrong[ending]
 		b.Logf("%s: %d, such as the seeds %v", ending, len(seeds), seeds[:min(len(seeds), 8)])
 	}
-}
-
-func number(b *testing.B, variable string, fallback int) uint64 {
-	b.Helper()
-	n, err := strconv.ParseUint(cmp.Or(os.Getenv(variable), strconv.Itoa(fallback)), 10, 30)
-	require.NoError(b, err, variable)
-	return n
 }

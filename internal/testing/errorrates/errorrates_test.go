@@ -15,6 +15,7 @@ var storm = profile{
 }
 
 func TestGoodReleasesFinish(t *testing.T) {
+	gen.SkipInSmallRun(t)
 	for _, test := range []struct {
 		give        scenario
 		seeds       uint64

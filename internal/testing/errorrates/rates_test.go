@@ -45,7 +45,7 @@ func (s scenario) ratedSeeds() uint64 {
 
 // isQuickSample is true for each kind of release in one cluster. A small run leaves out the kind with the most trials.
 func (s scenario) isQuickSample() bool {
-	if gen.Stride() > 1 && s.release.name == networkFlapsPool.name {
+	if gen.IsSmallRun() && s.release.name == networkFlapsPool.name {
 		return false
 	}
 	if s.release.follows != nil {
@@ -55,15 +55,15 @@ func (s scenario) isQuickSample() bool {
 }
 
 // TestRates allows no kind of release to be worse than in testdata/rates.txt. It plays each kind in all clusters with
-// DAEMONPLAN_ALL_SEEDS, and in one with DAEMONPLAN_MORE_SEEDS. Otherwise it plays every fifth kind.
-// DAEMONPLAN_TRACE logs all that happens in the trials of one line:
+// DAEMONPLAN_SEEDS=all, and in one with DAEMONPLAN_SEEDS=more. Otherwise it plays every fifth kind.
+// DAEMONPLAN_CELLS logs all that happens in the trials of one line:
 //
-//	DAEMONPLAN_TRACE=calm/10/policy/crash go test -v -run TestRates ./internal/testing/errorrates
+//	DAEMONPLAN_CELLS=calm/10/policy/crash go test -v -run TestRates ./internal/testing/errorrates
 func TestRates(t *testing.T) {
-	table, traced := ratedScenarios(), os.Getenv("DAEMONPLAN_TRACE")
+	table, traced := ratedScenarios(), os.Getenv("DAEMONPLAN_CELLS")
 	if traced != "" {
 		table = slices.DeleteFunc(table, func(s scenario) bool { return s.String() != traced })
-	} else if gen.Seeds(0, 1) == 0 {
+	} else if !gen.IsFullRun() {
 		table = gen.SampleOf(slices.DeleteFunc(table, func(s scenario) bool { return !s.isQuickSample() }))
 	}
 	played := scores{}
@@ -72,6 +72,6 @@ func TestRates(t *testing.T) {
 		sum := s.measure(t, 0, s.ratedSeeds())
 		played[s.String()] = score(fmt.Sprintf("seeds=%d wrong=%d harmed=%d most-harmed=%d", s.ratedSeeds(), sum.trials-sum.correct, sum.harm, sum.worstHarm))
 	}
-	require.NotEmpty(t, played, "no line of %s has the name in DAEMONPLAN_TRACE", ratesFile)
+	require.NotEmpty(t, played, "no line of %s has the name in DAEMONPLAN_CELLS", ratesFile)
 	checkScores(t, ratesFile, played)
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/daemonplan/daemonplan/clusterapi/fake"
+	"github.com/daemonplan/daemonplan/internal/testing/gen"
 )
 
 // crashOnLast returns a release that crashes only on the nodes that update last. The names decide the order.
@@ -108,6 +109,7 @@ func TestOnlyNodeBakes(t *testing.T) {
 }
 
 func TestSmallClusters(t *testing.T) {
+	gen.SkipInSmallRun(t)
 	const seeds = 4
 	for _, size := range []int{1, 2, 3, 5, 20} {
 		for _, release := range releases {

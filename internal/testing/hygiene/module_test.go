@@ -35,7 +35,7 @@ type goPackage struct {
 // goList runs go list in a folder.
 func goList(t *testing.T, dir string, args ...string) []goPackage {
 	t.Helper()
-	decoder := json.NewDecoder(bytes.NewReader(runGo(t, dir, append([]string{"list", "-json"}, args...)...)))
+	decoder := json.NewDecoder(bytes.NewReader(runGo(t, dir, append([]string{"list", "-json=ImportPath,Dir,Export,GoFiles,Imports,DepOnly"}, args...)...)))
 	var packages []goPackage
 	for {
 		var p goPackage
@@ -48,8 +48,18 @@ func goList(t *testing.T, dir string, args ...string) []goPackage {
 	}
 }
 
+// Many tests ask for the same packages, and none of them changes the source.
+var (
+	goOutputs = map[string][]byte{} // by folder and arguments
+	loaded    = map[string]source{} // by the folder of the package
+)
+
 func runGo(t *testing.T, dir string, args ...string) []byte {
 	t.Helper()
+	key := fmt.Sprint(dir, args)
+	if output, ok := goOutputs[key]; ok {
+		return output
+	}
 	command := exec.CommandContext(t.Context(), "go", args...)
 	command.Dir, command.Stderr = dir, os.Stderr
 	output, err := command.Output()
@@ -61,6 +71,7 @@ func runGo(t *testing.T, dir string, args ...string) []byte {
 		}
 		return err
 	}))
+	goOutputs[key] = output
 	return output
 }
 
@@ -95,6 +106,10 @@ func load(t *testing.T, dir string, patterns ...string) []source {
 		if p.DepOnly {
 			continue
 		}
+		if s, ok := loaded[p.Dir]; ok {
+			sources = append(sources, s)
+			continue
+		}
 		s := source{path: p.ImportPath, positions: positions, info: &types.Info{
 			Types: map[ast.Expr]types.TypeAndValue{},
 			Defs:  map[*ast.Ident]types.Object{},
@@ -107,6 +122,7 @@ func load(t *testing.T, dir string, patterns ...string) []source {
 		}
 		_, err := config.Check(p.ImportPath, positions, s.files, s.info)
 		require.NoError(t, err)
+		loaded[p.Dir] = s
 		sources = append(sources, s)
 	}
 	return sources

@@ -1,14 +1,11 @@
 package promises_test
 
 import (
-	"cmp"
 	"context"
 	"maps"
 	"math/rand/v2"
-	"os"
 	"runtime/debug"
 	"slices"
-	"strconv"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -59,7 +56,7 @@ func runSeeds(t *testing.T, quickSeeds int, choose func(dice) *setup, cases []st
 	t.Helper()
 	defer debug.SetGCPercent(debug.SetGCPercent(800))
 	quickSeeds = gen.Sample(quickSeeds)
-	first, seeds := number(t, "DAEMONPLAN_FIRST_SEED", 0), number(t, "DAEMONPLAN_SEEDS", gen.Seeds(quickSeeds, 5000))
+	first, seeds := gen.SeedRange(gen.Seeds(quickSeeds, 5000))
 	runs, failures, pairs := map[string]int{}, map[string][]int{}, map[pair]int{}
 	for seed := first; seed < first+seeds; seed++ {
 		r := &report{seen: map[string]bool{}}
@@ -86,13 +83,6 @@ func runSeeds(t *testing.T, quickSeeds int, choose func(dice) *setup, cases []st
 	t.Logf("runs with each case, of %d: %v", seeds, runs)
 	require.Empty(t, gen.Missing(runs, cases...), "these cases never occurred")
 	return pairs
-}
-
-func number(t *testing.T, variable string, fallback int) int {
-	t.Helper()
-	n, err := strconv.ParseUint(cmp.Or(os.Getenv(variable), strconv.Itoa(fallback)), 10, 30)
-	require.NoError(t, err, variable)
-	return int(n)
 }
 
 // report is the result of one run.

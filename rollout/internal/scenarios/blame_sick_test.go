@@ -14,6 +14,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/plantest"
+	"github.com/daemonplan/daemonplan/internal/testing/gen"
 	"github.com/daemonplan/daemonplan/placement/fit"
 	"github.com/daemonplan/daemonplan/rollout"
 	"github.com/daemonplan/daemonplan/rollout/policy"
@@ -124,7 +125,7 @@ func TestHealedNodesCountAgain(t *testing.T) {
 	l.run(10 * time.Second)
 	l.setPolicy("maxFailed: {pods: 1, deadline: 5m}, tolerateFailed: 0")
 	l.run(time.Minute)
-	report, _ := l.plan.Node("n00")
+	report := l.reportOf("n00")
 	require.Equal(t, daemonset.Reason(rollout.Sick), report.Reason)
 	l.run(20 * time.Minute)
 	l.requirePhase("TooManyFailed")
@@ -317,6 +318,7 @@ func recordIn(t *testing.T, plan daemonset.Plan) rollout.Record {
 }
 
 func TestRecordOfHugeBrokenClusterFits(t *testing.T) {
+	gen.SkipInSmallRun(t)
 	const nodes = 50_000
 	v1, v2 := plantest.DaemonSet("demo/agent"), plantest.DaemonSet("demo/agent", plantest.Image("v2"))
 	s := plantest.Snapshot(v2, v1, v2, plantest.Node("a"), plantest.Pod(v1, "a", plantest.NotReady()))

@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/internal/testing/gen"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -204,6 +205,7 @@ func TestFixGoesToTheBrokenNodeIfPercentageIsNoNode(t *testing.T) {
 }
 
 func TestPoolsThatComeAndGoDoNotFillTheRecord(t *testing.T) {
+	gen.SkipInSmallRun(t)
 	l := newTimeline(t, 1, 2, "canary: {nodes: 1, perLabel: pool}, bakeTime: 10m, approval: manual")
 	l.release("v2")
 	for i := range 1100 {

@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/daemonplan/daemonplan/internal/testing/gen"
 )
 
 // TestHistories plays all sequences of up to DAEMONPLAN_DEPTH actions, and ends each with a good release. With DAEMONPLAN_HISTORY,
@@ -37,11 +39,11 @@ func TestHistories(t *testing.T) {
 
 func depthOf(t *testing.T, v variant) int {
 	t.Helper()
-	small := "1"
-	if v.keepSpec && !v.approval && v.budget == 1 {
-		small = "2"
+	usual := "1"
+	if v.keepSpec && !v.approval && v.budget == 1 && !gen.IsSmallRun() {
+		usual = "2"
 	}
-	depth, err := strconv.Atoi(cmp.Or(os.Getenv("DAEMONPLAN_DEPTH"), small))
+	depth, err := strconv.Atoi(cmp.Or(os.Getenv("DAEMONPLAN_DEPTH"), usual))
 	require.NoError(t, err)
 	require.Positive(t, depth)
 	return depth

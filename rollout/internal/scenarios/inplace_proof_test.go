@@ -56,7 +56,7 @@ func TestPatchNeedsProbesOfTheNewContainer(t *testing.T) {
 				l.changeImage(name)
 			}
 			l.expect("pull a")
-			require.Equal(t, tt.want, l.plan.Nodes[0].Method.String())
+			require.Equal(t, tt.want, l.reportOf("a").Method.String())
 		})
 	}
 }

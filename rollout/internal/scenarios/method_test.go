@@ -58,7 +58,7 @@ func TestMethodGate(t *testing.T) {
 			l.expect("delete a")
 			l.expect("create a")
 			l.expect("")
-			require.EqualValues(l.t, "GateHeld", l.plan.Nodes[0].Reason)
+			require.EqualValues(l.t, "GateHeld", l.reportOf("a").Reason)
 			require.EqualValues(l.t, 4, l.plan.Status.NumberAvailable)
 			l.endGate("a")
 		}, "request b"},

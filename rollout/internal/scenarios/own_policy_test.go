@@ -41,7 +41,7 @@ func termsOn(nodes string, terms *rollout.Terms) rollout.Policy {
 }
 
 func (l *timeline) reasonOf(node string) string {
-	report, _ := l.plan.Node(node)
+	report := l.reportOf(node)
 	return string(report.Reason)
 }
 

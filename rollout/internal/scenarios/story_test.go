@@ -21,6 +21,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/plantest"
+	"github.com/daemonplan/daemonplan/internal/testing/gen"
 	"github.com/daemonplan/daemonplan/internal/testing/script"
 	"github.com/daemonplan/daemonplan/placement/fit"
 	"github.com/daemonplan/daemonplan/rollout"
@@ -89,7 +90,9 @@ func (s *story) Run(command string) (string, error) {
 	case "show": // the plan of the next step
 		s.step()
 		plan := s.compute()
-		s.requireFollowsRecord()
+		if !gen.IsSmallRun() {
+			s.requireFollowsRecord()
+		}
 		return s.describe(plan), nil
 	default:
 		if !s.actAsUser(verb, rest) && !s.actOnNodes(verb, rest) {

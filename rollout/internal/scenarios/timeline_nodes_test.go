@@ -35,7 +35,7 @@ func (l *timeline) runKubelets() {
 		default:
 			p.Status = l.pull(&p)
 		}
-		if !reflect.DeepEqual(p.Status, old.Status) {
+		if !reflect.DeepEqual(&p.Status, &old.Status) {
 			l.putPod(&p)
 		}
 	}

@@ -18,6 +18,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/clusterapi/trim"
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/internal/testing/gen"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -30,7 +31,8 @@ type write struct {
 // sync plans, and applies the plan.
 func (l *timeline) sync() {
 	l.t.Helper()
-	l.plan, l.changed = l.compute(), false
+	l.plan, l.changed = l.nextPlan(), false
+	l.planned = l.planner.Snapshot()
 	for _, c := range l.plan.Revisions {
 		l.changed = true
 		if l.planner.PutRevision(c.Revision); c.Op == daemonset.DeleteRevision {
@@ -55,6 +57,27 @@ func (l *timeline) sync() {
 		l.rollback = true
 		l.release("v1")
 	}
+}
+
+// nextPlan is compute. A small run does not search for differences from Compute, so its plan has no node reports.
+func (l *timeline) nextPlan() daemonset.Plan {
+	l.t.Helper()
+	if !gen.IsSmallRun() {
+		return l.compute()
+	}
+	plan, err := l.planner.Plan(daemonset.ControllerState{Now: l.now})
+	require.NoError(l.t, err)
+	return plan
+}
+
+// reportOf returns the report of a node in the last plan.
+func (l *timeline) reportOf(node string) daemonset.NodeReport {
+	l.t.Helper()
+	plan, err := daemonset.Compute(l.planned, l.options)
+	require.NoError(l.t, err)
+	report, found := plan.Node(node)
+	require.True(l.t, found, node)
+	return report
 }
 
 // compute returns the plan of Compute, and checks that the Planner makes the same one. Only the Planner has complete pods and
@@ -130,7 +153,7 @@ func (l *timeline) requireSamePlan() {
 		}
 		return list
 	}
-	require.Equal(l.t, parts(l.plan), parts(l.compute()), "the plan has changed at %s, and no timer has expired", l.now)
+	require.Equal(l.t, parts(l.plan), parts(l.nextPlan()), "the plan has changed at %s, and no timer has expired", l.now)
 }
 
 func (l *timeline) note(words ...string) {

@@ -51,10 +51,11 @@ type timeline struct {
 	gateIsDown    bool                                  // whether the program behind the gate does nothing
 	keepsRejected bool                                  // whether the deploy tool keeps a rejected template; otherwise it returns to v1
 
-	plan     daemonset.Plan // the last one
-	writes   []write        // of all plans
-	stalled  []string       // the messages of all stalled plans
-	rollback bool           // whether a plan has requested one, or has rejected a revision
+	plan     daemonset.Plan     // the last one
+	planned  daemonset.Snapshot // its input
+	writes   []write            // of all plans
+	stalled  []string           // the messages of all stalled plans
+	rollback bool               // whether a plan has requested one, or has rejected a revision
 }
 
 func rollingUpdate(maxUnavailable, maxSurge intstr.IntOrString) appsv1.DaemonSetUpdateStrategy {

@@ -81,6 +81,7 @@ const locate = `
 
 // TestBrowser uses one browser for all pages, because each start takes seconds.
 func TestBrowser(t *testing.T) {
+	gen.SkipInSmallRun(t)
 	b := newBrowser(t)
 	defer func() { b.t = t }()
 	for name, check := range map[string]func(*testing.T, *browser){
@@ -96,7 +97,7 @@ func TestBrowser(t *testing.T) {
 // checkRollouts opens pages with few and with many nodes, in light and in dark colours.
 func checkRollouts(t *testing.T, b *browser) {
 	t.Helper()
-	for _, nodes := range gen.SampleOf([]int{20, 5_000}) {
+	for _, nodes := range []int{20, 5_000} {
 		r := rollout(t, nodes)
 		file := pageOf(t, r)
 		for _, scheme := range []string{"light", "dark"} {

@@ -11,7 +11,7 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
-	"strings"
+	"path/filepath"
 	"testing"
 	"time"
 
@@ -24,8 +24,7 @@ type browser struct {
 	session string // the URL of the WebDriver session
 }
 
-// newBrowser starts a browser. Without chromium and chromedriver it skips the test, or fails if DAEMONPLAN_BROWSER is
-// "required".
+// newBrowser starts a browser. Without chromium and chromedriver it skips the test.
 func newBrowser(t *testing.T) *browser {
 	t.Helper()
 	driver, err := exec.LookPath("chromedriver")
@@ -33,9 +32,6 @@ func newBrowser(t *testing.T) *browser {
 		_, err = exec.LookPath("chromium")
 	}
 	if err != nil {
-		if os.Getenv("DAEMONPLAN_BROWSER") == "required" {
-			t.Fatalf("no browser: %v", err)
-		}
 		t.Skipf("this test needs the Debian packages chromium and chromium-driver: %v", err)
 	}
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
@@ -144,13 +140,11 @@ func (b *browser) consoleLines() []string {
 	return lines
 }
 
-// screenshot returns the window as PNG. It also writes the PNG into the folder DAEMONPLAN_SCREENSHOTS, if it is set.
+// screenshot returns the window as PNG. go test -artifacts keeps it as a file.
 func (b *browser) screenshot(name string) []byte {
 	b.t.Helper()
 	png, err := base64.StdEncoding.DecodeString(b.call(http.MethodGet, "/screenshot", nil).(string))
 	require.NoError(b.t, err)
-	if dir := os.Getenv("DAEMONPLAN_SCREENSHOTS"); dir != "" {
-		require.NoError(b.t, os.WriteFile(dir+"/"+strings.ReplaceAll(name, "/", "-")+".png", png, 0o600))
-	}
+	require.NoError(b.t, os.WriteFile(filepath.Join(b.t.ArtifactDir(), name+".png"), png, 0o600))
 	return png
 }
