@@ -10,8 +10,9 @@ export GOFLAGS="-buildvcs=false ${GOFLAGS:-}"
 
 project=github.com/daemonplan/daemonplan
 
-# The commits of the releases, oldest first.
-mapfile -t releases < <(cut -d' ' -f2 internal/testing/releases/releases.txt)
+# The names of the releases, oldest first.
+release_list=internal/testing/releases/releases.txt
+mapfile -t releases < <(cut -d' ' -f1 $release_list)
 
 # The folders of the published modules, and of all modules except the tools.
 libraries=(. ./clusterapi/clientgo ./clusterapi/controllerruntime)
@@ -26,13 +27,6 @@ run() {
 fail() {
 	printf '.ci/%s: %s\n' "${0##*/}" "$*" >&2
 	return 1
-}
-
-# unpack writes the files of a release into the folder $tmp/COMMIT.
-unpack() {
-	git cat-file -e "$1" || fail "this clone lacks the release $1; run git fetch --unshallow"
-	mkdir "$tmp/$1"
-	git archive "$1" | tar -x -C "$tmp/$1"
 }
 
 # import_path prints the import path of a folder.

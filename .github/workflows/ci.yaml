@@ -1,4 +1,4 @@
-# Runs the gate, .ci/run.
+# Runs the first tier of the gate for each change. Runs both tiers each night, for a release tag, and if it is started by hand.
 name: ci
 
 on:
@@ -6,19 +6,23 @@ on:
     branches: [main]
     tags: ["v[0-9]*"]
   pull_request:
+  schedule:
+    - cron: "23 2 * * *"
   workflow_dispatch:
 
 permissions:
   contents: read
 
 concurrency:
-  group: ci-${{ github.ref }}
+  group: ci-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
   gate:
     runs-on: ubuntu-24.04
     timeout-minutes: 180
+    env:
+      TIERS: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || github.ref_type == 'tag') && 'all' || '' }}
     # As root on Debian, the gate installs its browser and promtool, and runs the images in a chroot.
     container:
       image: golang:1.26-bookworm
@@ -49,4 +53,23 @@ jobs:
           generate-run-shell: false
       # Without micromamba, the gate would skip tests and still pass.
       - run: micromamba --version
-      - run: .ci/run
+      - id: go
+        run: echo "version=$(go env GOVERSION)" >>"$GITHUB_OUTPUT"
+      # The cache has modules, compiled packages, tools and released programs, but no results of tests.
+      - id: cache
+        uses: actions/cache/restore@8b402f58fbc84540c8b491a91e594a4576fec3d7 # v5.0.2
+        with:
+          key: gate-${{ steps.go.outputs.version }}-${{ hashFiles('**/go.sum', '.ci/run', '.golangci.yml', 'internal/testing/releases/releases.txt') }}
+          restore-keys: gate-${{ steps.go.outputs.version }}-
+          path: |
+            /go/pkg/mod
+            ~/.cache
+      - run: .ci/run ${TIERS:+"$TIERS"}
+      # The caches of a repository share a size limit. So only the first tier on main writes one, which all other runs can read.
+      - if: github.event_name == 'push' && github.ref == 'refs/heads/main' && steps.cache.outputs.cache-hit != 'true'
+        uses: actions/cache/save@8b402f58fbc84540c8b491a91e594a4576fec3d7 # v5.0.2
+        with:
+          key: ${{ steps.cache.outputs.cache-primary-key }}
+          path: |
+            /go/pkg/mod
+            ~/.cache
