@@ -1,7 +1,7 @@
 # The steps that each change must pass. .ci/run sources this file.
 
 core=(./... ./examples/dsplan/...)
-# Slow comparisons take only these releases, so that a new release costs no time. The second tier takes the others.
+# Slow comparisons take only these releases, so that a new release costs no time. The second tier takes all.
 outer_releases=("${releases[0]}" "${releases[-1]}")
 # The end-to-end tests of this tier. The step "e2e-rest" runs all others.
 e2e_core=(TestContract TestScenarios TestPolicy TestSteer TestMethods TestWitness "${outer_releases[@]/#/TestProgramUpgrade/}")
@@ -43,9 +43,11 @@ step_speed() {
 
 # step_test runs the searches, of which "readme" plays a sample. The four slowest tests have steps of their own.
 step_test() {
+	local packages
+	packages=$(searching_packages)
 	need_browser
 	has_browser || cannot_test "no chromium and chromedriver here" ' TestBrowser$'
-	DAEMONPLAN_SEEDS=more go_test -skip "$(pattern TestMishaps TestRates TestHistories TestCompareWithReleases)" $(searching_packages)
+	DAEMONPLAN_SEEDS=more go_test -skip "$(pattern TestMishaps TestRates TestHistories TestCompareWithReleases)" $packages
 }
 
 # searching_packages prints the packages in which DAEMONPLAN_SEEDS can change a test.

@@ -11,6 +11,7 @@ second_tier_tests=(
 
 step_e2e-rest() {
 	local versions status=0
+	[[ $(go env GOOS) == linux ]] || cannot_test "the kubelet needs Linux" ' Test(Kubelet|Diagnosis)$'
 	versions=$(.ci/kubernetes) || status=$?
 	case $status in
 	0) export DAEMONPLAN_E2E_VERSIONS=$versions ;;
@@ -138,9 +139,11 @@ step_fuzz() {
 	done
 }
 
-# step_seeds repeats the searches of the first tier with all their seeds, and with longer histories. It has no test of its own.
+# step_seeds repeats the searches of the first tier with all their seeds, and with longer histories. It is in neither tier.
 step_seeds() {
+	local packages
+	packages=$(searching_packages)
 	export DAEMONPLAN_SEEDS=all
-	go_test -skip "$(pattern TestMishaps TestRates TestCompareWithReleases)" $(searching_packages)
+	go_test -skip "$(pattern TestMishaps TestRates TestCompareWithReleases)" $packages
 	DAEMONPLAN_DEPTH=4 go_test_only TestHistories/production/budget-1/{controller,steering} -- ./rollout/internal/scenarios
 }

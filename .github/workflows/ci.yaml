@@ -54,12 +54,13 @@ jobs:
       # Without micromamba, the gate would skip tests and still pass.
       - run: micromamba --version
       - id: go
-        run: echo "version=$(go env GOVERSION)" >>"$GITHUB_OUTPUT"
+        run: printf 'version=%s\nday=%s\n' "$(go env GOVERSION)" "$(date +%F)" >>"$GITHUB_OUTPUT"
       # The cache has modules, compiled packages, tools and released programs, but no results of tests.
+      # Its key has the day, because Go drops the packages whose files are older than five days.
       - id: cache
         uses: actions/cache/restore@8b402f58fbc84540c8b491a91e594a4576fec3d7 # v5.0.2
         with:
-          key: gate-${{ steps.go.outputs.version }}-${{ hashFiles('**/go.sum', '.ci/run', '.golangci.yml', 'internal/testing/releases/releases.txt') }}
+          key: gate-${{ steps.go.outputs.version }}-${{ hashFiles('**/go.sum') }}-${{ steps.go.outputs.day }}
           restore-keys: gate-${{ steps.go.outputs.version }}-
           path: |
             /go/pkg/mod

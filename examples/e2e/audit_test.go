@@ -3,6 +3,7 @@ package e2e_test
 import (
 	"bufio"
 	"encoding/json"
+	"errors"
 	"io"
 	"os"
 	"slices"
@@ -51,15 +52,16 @@ func readAuditLog(t *testing.T, log string, offset int64) (events []auditv1.Even
 	defer file.Close()
 	_, err = file.Seek(offset, io.SeekStart)
 	require.NoError(t, err)
-	lines := bufio.NewScanner(file)
-	lines.Buffer(nil, 1<<20)
-	for lines.Scan() {
+	for lines := bufio.NewReader(file); ; {
+		line, err := lines.ReadBytes('\n')
+		if errors.Is(err, io.EOF) { // the API server can be in the middle of a line for another test
+			return events
+		}
+		require.NoError(t, err)
 		var event auditv1.Event
-		require.NoError(t, json.Unmarshal(lines.Bytes(), &event), "%s", lines.Text())
+		require.NoError(t, json.Unmarshal(line, &event), "%s", line)
 		events = append(events, event)
 	}
-	require.NoError(t, lines.Err())
-	return events
 }
 
 func fileSize(t *testing.T, file string) int64 {

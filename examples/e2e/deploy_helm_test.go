@@ -49,7 +49,7 @@ func (h helm) write(ds *appsv1.DaemonSet) {
 
 // script runs shell commands that use helm and kubectl in the namespace of the fixture.
 func (h helm) script(text string) error {
-	return h.run("sh", "-ec", `helm() { "$`+versionsVariable+`" "$@"; }; kubectl() { "$KUBECTL" "$@" --namespace "$HELM_NAMESPACE"; }; `+text)
+	return h.run("sh", "-ec", `helm() { "$HELM" "$@"; }; kubectl() { "$KUBECTL" "$@" --namespace "$HELM_NAMESPACE"; }; `+text)
 }
 
 // run runs a program beside the chart. The error contains its output.
@@ -57,7 +57,7 @@ func (h helm) run(program string, args ...string) error {
 	kubectl := h.plane.KubectlCommand(h.ctx)
 	cmd := exec.CommandContext(h.ctx, program, args...)
 	cmd.Dir = h.folder
-	cmd.Env = slices.Concat(withoutHelmSettings(kubectl.Env), []string{"KUBECTL=" + kubectl.Path, "HELM_NAMESPACE=" + h.ns})
+	cmd.Env = slices.Concat(withoutHelmSettings(kubectl.Env), []string{"HELM=" + h.path, "KUBECTL=" + kubectl.Path, "HELM_NAMESPACE=" + h.ns})
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("%s: %w: %s", cmd, err, out)
 	}

@@ -98,7 +98,6 @@ spec: {selector: {matchLabels: {app: %[1]s}}, template: {metadata: {labels: {app
 
 // TestDiffPredictsApply requires that dsplan diff announces new pods exactly when kubectl apply causes them.
 func TestDiffPredictsApply(t *testing.T) {
-	t.Parallel()
 	dsplan, dump := buildProgram(t, "../dsplan"), filepath.Join(t.TempDir(), "dump.yaml")
 	plane := startPlane(t, controlplane.Options{})
 	s := newFixture(t, plane, "diff", 1)

@@ -22,7 +22,6 @@ import (
 // TestPlacing runs the controller with --place-pods on a control plane without kube-scheduler. Only the controller and
 // the test bind pods to nodes.
 func TestPlacing(t *testing.T) {
-	t.Parallel()
 	own := controllers()[0]
 	plane, err := controlplane.Start(t.Context(), controlplane.Options{Users: []controlplane.User{own.user}, NoScheduler: true})
 	require.NoError(t, err)

@@ -12,7 +12,6 @@ import (
 
 // TestSpecSchema needs real servers, because each version estimates the cost of CEL rules in its own way.
 func TestSpecSchema(t *testing.T) {
-	t.Parallel()
 	t.Run("built-in", func(t *testing.T) { checkSpecSchema(t, controlplane.Options{}) })
 	if os.Getenv(versionsVariable) == "" {
 		return

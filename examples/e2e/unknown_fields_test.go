@@ -20,7 +20,6 @@ import (
 
 // TestUnknownFields runs a controller whose k8s.io/api lacks the field bindMountOptions. Its pods would lose the option noexec.
 func TestUnknownFields(t *testing.T) {
-	t.Parallel()
 	program := buildWithOldAPI(t)
 	plane := startPlane(t, controlplane.Options{FeatureGates: "VolumeBindMountOptions=true"})
 
