@@ -35,10 +35,10 @@ step_compatibility() {
 	DAEMONPLAN_SEEDS=more go_test_only TestCompareWithReleases -- ./examples/dsplan
 }
 
-# step_soak runs the race detector for longer on the Driver, and on the examples that use concurrent packages.
+# step_soak runs the race detector for longer on the Driver and the reader of dumps, and on the examples that use them.
 step_soak() {
 	use_race_detector
-	DAEMONPLAN_SEEDS=more go_test -race -shuffle=on ./clusterapi ./clusterapi/steering
+	DAEMONPLAN_SEEDS=more go_test -race -shuffle=on ./clusterapi ./clusterapi/steering ./daemonset/dump
 	DAEMONPLAN_SEEDS=all go_test_only TestSoak -- -race ./clusterapi
 	go_test -race -shuffle=on ./examples/{quickstart,scheduler,dsplan}
 }
@@ -47,7 +47,9 @@ step_32bit() {
 	run env GOOS=linux GOARCH=386 go vet "${core[@]}"
 	run env GOOS=linux GOARCH=386 go test -vet=off -c -o "$tmp/386.test" ./rollout
 	if "$tmp/386.test" -test.run '^$' >/dev/null 2>&1; then
-		GOARCH=386 GOMEMLIMIT=1GiB go_test -shuffle=on "${core[@]}" # the limit keeps the heap within 32 bits
+		export GOARCH=386 GOMEMLIMIT=1GiB # the limit keeps the heap within 32 bits
+		go_test -shuffle=on "${core[@]}"
+		DAEMONPLAN_SEEDS=more go_test ./daemonset/dump # a small run reads no huge files
 	else
 		note "this machine does not run 386 programs; their tests were compiled by vet"
 	fi

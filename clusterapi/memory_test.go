@@ -16,11 +16,13 @@ import (
 	"github.com/daemonplan/daemonplan/clusterapi"
 	"github.com/daemonplan/daemonplan/clusterapi/fake"
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/internal/testing/gen"
 )
 
 // TestLargeNodeAffinity covers a DaemonSet of 250 KB that matches no node. Every user who may create DaemonSets can
 // create one. The Driver must make no node reports, because they contain findings for every node.
 func TestLargeNodeAffinity(t *testing.T) {
+	gen.SkipInSmallRun(t)
 	w := newTestCluster(t, 300, func(cfg *clusterapi.Config) { cfg.Incremental = true })
 	w.edit(func(ds *appsv1.DaemonSet) {
 		selector := &corev1.NodeSelector{}

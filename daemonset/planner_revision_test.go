@@ -85,6 +85,7 @@ func requireSamePlan(t *testing.T, p *loadedPlanner, o daemonset.Options) daemon
 
 // TestPlannerMemoryOfExcludedNodes covers one of many DaemonSets that each select a pool.
 func TestPlannerMemoryOfExcludedNodes(t *testing.T) {
+	gen.SkipInSmallRun(t)
 	t.Run("with kube-scheduler", func(t *testing.T) { checkMemoryOfExcludedNodes(t, daemonset.Options{}) })
 	t.Run("without", func(t *testing.T) {
 		checkMemoryOfExcludedNodes(t, daemonset.Options{Scheduling: &fit.Options{}})

@@ -20,6 +20,7 @@ import (
 	"github.com/daemonplan/daemonplan/clusterapi/contract"
 	"github.com/daemonplan/daemonplan/clusterapi/fake"
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/internal/testing/gen"
 	"github.com/daemonplan/daemonplan/placement"
 )
 
@@ -210,6 +211,7 @@ func TestDefect(t *testing.T) {
 }
 
 func TestDefects(t *testing.T) {
+	gen.SkipInSmallRun(t)
 	for name, d := range defects() {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

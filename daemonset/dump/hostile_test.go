@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/daemonplan/daemonplan/daemonset/dump"
+	"github.com/daemonplan/daemonplan/internal/testing/gen"
 )
 
 // billionLaughs returns aliases of aliases, which expand to billions of values.
@@ -81,6 +82,7 @@ func hostileFiles() []hostileFile {
 
 // TestHostileFiles checks the error and the memory. BenchmarkHostileFiles checks the time.
 func TestHostileFiles(t *testing.T) {
+	gen.SkipInSmallRun(t)
 	for _, tt := range hostileFiles() {
 		t.Run(tt.name, func(t *testing.T) {
 			var before, after runtime.MemStats

@@ -124,6 +124,7 @@ func TestReadNeedsLittleMemory(t *testing.T) {
 
 // TestLargeYAML checks documents that are too large for a conversion as a whole.
 func TestLargeYAML(t *testing.T) {
+	gen.SkipInSmallRun(t)
 	var pods strings.Builder
 	for i := range 9 {
 		fmt.Fprintf(&pods, "- apiVersion: v1\n  kind: Pod\n  metadata:\n    name: p%d\n    namespace: demo\n    annotations: {a: %q}\n", i, strings.Repeat("x", 1<<20))

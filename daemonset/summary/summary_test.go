@@ -15,6 +15,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/status"
 	"github.com/daemonplan/daemonplan/daemonset/summary"
+	"github.com/daemonplan/daemonplan/internal/testing/gen"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -128,6 +129,7 @@ kube-system  agent  Complete  0/0      0/0        -
 }
 
 func TestFiveThousandNodesNeedNoMoreLines(t *testing.T) {
+	gen.SkipInSmallRun(t)
 	const name = "ip-10-120-13-214.eu-west-1.compute.internal"
 	views := func(nodes int) []string {
 		return strings.Split(summary.Plan(fullPlan(name, nodes/5), summary.Options{})+summary.Progress(stalled(name, nodes), summary.Options{}), "\n")

@@ -43,11 +43,8 @@ func (s scenario) ratedSeeds() uint64 {
 	return 20
 }
 
-// isQuickSample is true for each kind of release in one cluster. A small run leaves out the kind with the most trials.
+// isQuickSample is true for each kind of release in one cluster.
 func (s scenario) isQuickSample() bool {
-	if gen.IsSmallRun() && s.release.name == networkFlapsPool.name {
-		return false
-	}
 	if s.release.follows != nil {
 		return s.profile == calm && s.size == 50 && s.rule == steeredOneByOne
 	}
@@ -55,7 +52,7 @@ func (s scenario) isQuickSample() bool {
 }
 
 // TestRates allows no kind of release to be worse than in testdata/rates.txt. It plays each kind in all clusters with
-// DAEMONPLAN_SEEDS=all, and in one with DAEMONPLAN_SEEDS=more. Otherwise it plays every fifth kind.
+// DAEMONPLAN_SEEDS=all, and in one with DAEMONPLAN_SEEDS=more.
 // DAEMONPLAN_CELLS logs all that happens in the trials of one line:
 //
 //	DAEMONPLAN_CELLS=calm/10/policy/crash go test -v -run TestRates ./internal/testing/errorrates
@@ -64,7 +61,8 @@ func TestRates(t *testing.T) {
 	if traced != "" {
 		table = slices.DeleteFunc(table, func(s scenario) bool { return s.String() != traced })
 	} else if !gen.IsFullRun() {
-		table = gen.SampleOf(slices.DeleteFunc(table, func(s scenario) bool { return !s.isQuickSample() }))
+		gen.SkipInSmallRun(t)
+		table = slices.DeleteFunc(table, func(s scenario) bool { return !s.isQuickSample() })
 	}
 	played := scores{}
 	for _, s := range table {

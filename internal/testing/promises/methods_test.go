@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/daemonplan/daemonplan/internal/testing/gen"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
 
@@ -36,6 +37,7 @@ var methodCases = []string{
 }
 
 func TestMethods(t *testing.T) {
+	gen.SkipInSmallRun(t)
 	if pairs := runSeeds(t, 400, dice.anySetupWithMethods, methodCases); pairs != nil {
 		checkPairs(t, pairs)
 	}
