@@ -38,12 +38,12 @@ cannot_test() {
 }
 
 # check_every_test_ran fails if a test of the source has passed in no step, as after a skip, a build tag or a wrong pattern.
-# It ignores the lines "./FOLDER TestName" that match one of its arguments.
+# It ignores the lines "./FOLDER TestName" that match one of its arguments. The linter finds the examples that do not run.
 check_every_test_ran() {
 	local declared missing
 	# These functions are no tests. The last two are programs, which TestDefects and .ci/mirror start.
 	printf '%s\n' "$@" ' TestMain$' '/contract TestDefect$' '/mirror TestWriteList$' >>"$results/excused"
-	declared=$(git grep --untracked -oE '^func (Test|Fuzz|Example)\w*' -- '*_test.go' ':!*/testdata/*' |
+	declared=$(git grep --untracked -oE '^func (Test|Fuzz)\w*' -- '*_test.go' ':!*/testdata/*' |
 		sed -E 's,^,./,; s,/[^/]*:func , ,' | grep -vEf "$results/excused" | sort -u)
 	missing=$(sort -u "$results"/*/passed | comm -23 <(printf '%s\n' "$declared") -)
 	[[ -z $missing ]] || fail "no step has run these tests; see docs/testing.md:"$'\n'"$missing"
