@@ -12,7 +12,7 @@ import (
 )
 
 // TestCrash lets the controller crash at every single write of a rollout and an update, before and after
-// the write takes effect. A small run takes every fifth write.
+// the write takes effect. A small run takes a sample of the writes.
 func TestCrash(t *testing.T) {
 	for _, deterministic := range []bool{false, true} {
 		for _, when := range []fake.When{fake.Before, fake.After} {

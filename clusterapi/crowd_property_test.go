@@ -135,8 +135,9 @@ func TestCrowdPlansEqualCompute(t *testing.T) {
 
 // TestCrowdEventsCauseSyncs checks that each event that changes the plan of a DaemonSet enqueues it.
 func TestCrowdEventsCauseSyncs(t *testing.T) {
+	gen.SkipInSmallRun(t)
 	seen := map[string]int{}
-	for seed := range uint64(gen.Sample(gen.Seeds(50, 1000))) {
+	for seed := range uint64(gen.Seeds(50, 1000)) {
 		r := newCrowdRun(t, seed)
 		for step := range 40 {
 			before := r.settle()

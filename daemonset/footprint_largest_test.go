@@ -160,8 +160,9 @@ func amounts(requests corev1.ResourceList) map[corev1.ResourceName]int64 {
 }
 
 func TestLargestEqualsAllCombinations(t *testing.T) {
+	gen.SkipInSmallRun(t)
 	seen := counter{}
-	for seed := range uint64(gen.Sample(gen.Seeds(300, 5000))) {
+	for seed := range uint64(gen.Seeds(300, 5000)) {
 		r := rand.New(rand.NewPCG(seed, 1))
 		var sets []*appsv1.DaemonSet
 		for i := range r.IntN(8) {

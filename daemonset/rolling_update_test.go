@@ -22,6 +22,7 @@ import (
 // TestRollingUpdateEqualsRollout checks that plans update nodes exactly as rollout.Decide does, for
 // every emulated version, with and without ranks.
 func TestRollingUpdateEqualsRollout(t *testing.T) {
+	gen.SkipInSmallRun(t)
 	reverse := byRank(func(n *corev1.Node) int { return -int(n.Name[len(n.Name)-1]) })
 	seen := counter{}
 	for seed := range uint64(gen.Seeds(300, 2000)) {

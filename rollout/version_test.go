@@ -9,6 +9,7 @@ import (
 	gocmp "github.com/google/go-cmp/cmp"
 	"github.com/stretchr/testify/require"
 
+	"github.com/daemonplan/daemonplan/internal/testing/gen"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -143,6 +144,7 @@ func referenceKubernetes112(in rollout.Input) rollout.Result {
 // TestVersionsEqualReference compares older versions with the reference, for random nodes with unique
 // names. Without surge, v1.27 must delete at least as many pods as v1.37.
 func TestVersionsEqualReference(t *testing.T) {
+	gen.SkipInSmallRun(t)
 	seen := counter{}
 	for seed := range 2000 {
 		in := decodeInput(randomBytes(rand.New(rand.NewPCG(uint64(seed), 3))))

@@ -21,6 +21,7 @@ import (
 // TestSamePlansWithScheduling checks that plans which depend on other pods are equal for trimmed and for complete objects. The
 // plans contain the findings for each node, with their amounts and holders.
 func TestSamePlansWithScheduling(t *testing.T) {
+	gen.SkipInSmallRun(t)
 	options := []daemonset.Options{
 		{Scheduling: &fit.Options{}},
 		{Scheduling: &fit.Options{NodeConditions: true, CriticalResources: true}, Surge: daemonset.SurgeOrReplace},
@@ -29,7 +30,7 @@ func TestSamePlansWithScheduling(t *testing.T) {
 		{Surge: daemonset.SurgeOrReplace},
 	}
 	seen := map[placement.Code]int{}
-	for seed := range uint64(gen.Sample(gen.Seeds(400, 20_000))) {
+	for seed := range uint64(gen.Seeds(400, 20_000)) {
 		options, snapshot := options[seed%5], crowdedSnapshot(seed)
 		want, wantErr := daemonset.Compute(snapshot, options)
 		snapshot.Objects = forScheduling(t, snapshot.Objects)

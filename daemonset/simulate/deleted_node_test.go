@@ -12,6 +12,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/simulate"
+	"github.com/daemonplan/daemonplan/internal/testing/gen"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -37,6 +38,7 @@ func withEndedNode(s daemonset.Snapshot, index int, ready corev1.ConditionStatus
 }
 
 func TestAuditAcceptsUpdateBesideEndedNode(t *testing.T) {
+	gen.SkipInSmallRun(t)
 	for i, spec := range []string{production, tolerant, tolerant + "\nprePull: true", pools, "canary: {nodes: 2}\nbakeTime: 10m"} {
 		for _, steered := range []bool{false, true} {
 			for _, running := range []time.Duration{time.Second, 5 * time.Minute, 11 * time.Minute} {

@@ -41,6 +41,7 @@ func encode(t *testing.T, r simulate.Result) string {
 // TestGenerated simulates generated clusters. Every plan must pass the audit, and a second run must have the same result. The
 // snapshot must not change.
 func TestGenerated(t *testing.T) {
+	gen.SkipInSmallRun(t)
 	outcomes := map[simulate.Outcome]int{}
 	for seed := range uint64(gen.Seeds(100, 1500)) {
 		c := gen.Make(gen.Bytes(seed), gen.Options{Nodes: 30, Lenient: seed%3 == 0, Rewritten: true})

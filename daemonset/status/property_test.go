@@ -146,7 +146,7 @@ func TestReportsArePure(t *testing.T) {
 
 func eachCase(t *testing.T, check func(c gen.Case, plan daemonset.Plan, r status.Report)) {
 	t.Helper()
-	for seed := range uint64(gen.Sample(gen.Seeds(200, 2000))) {
+	for seed := range uint64(max(40, gen.Sample(gen.Seeds(200, 2000)))) { // fewer seeds miss a phase
 		c := gen.Make(gen.Bytes(seed), gen.Options{Lenient: seed%4 == 0})
 		if seed%3 == 0 { // all deadlines have passed
 			c.Snapshot.Now = c.Snapshot.Now.Add(24 * time.Hour)

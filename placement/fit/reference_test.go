@@ -254,6 +254,7 @@ func (w generator) node() *corev1.Node {
 
 // TestEvaluateAgainstReference also checks that every decision and every code occurs.
 func TestEvaluateAgainstReference(t *testing.T) {
+	gen.SkipInSmallRun(t)
 	w := generator{rand.New(rand.NewPCG(7, 11))}
 	occurred := map[string]int{}
 	runs := gen.Seeds(5_000, 10_000)

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/daemonplan/daemonplan/internal/testing/gen"
 	"github.com/daemonplan/daemonplan/rollout"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
@@ -63,6 +64,7 @@ func TestDuringAlwaysOpen(t *testing.T) {
 
 // TestDuringEveryMinute compares windows with the clock of their time zone, minute by minute around each clock change.
 func TestDuringEveryMinute(t *testing.T) {
+	gen.SkipInSmallRun(t)
 	for _, tt := range []struct{ zone, change string }{
 		{"Europe/Berlin", "2026-03-29T01:00:00Z"},
 		{"Europe/Berlin", "2026-10-25T01:00:00Z"},

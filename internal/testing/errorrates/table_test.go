@@ -87,7 +87,7 @@ func (c cell) matches(line string) bool {
 // TestMishaps has no noise. It crosses releases with single mishaps, places, moments and clusters, and allows only the cells in
 // testdata/look-alikes.txt to be wrong. No cell may be worse than in testdata/mishaps.txt, or wait in silence.
 //
-// It plays the whole table with DAEMONPLAN_SEEDS=all, a fifth with DAEMONPLAN_SEEDS=more, and otherwise every 125th cell of that fifth.
+// It plays the whole table with DAEMONPLAN_SEEDS=all, a fifth with DAEMONPLAN_SEEDS=more, and otherwise every 400th cell of that fifth.
 // DAEMONPLAN_CELLS selects cells as a line of look-alikes.txt does, or one by its name. A single cell logs all that happens:
 //
 //	DAEMONPLAN_CELLS='good backend all bake 3 steer plain' go test -v -run TestMishaps ./internal/testing/errorrates
@@ -97,7 +97,7 @@ func TestMishaps(t *testing.T) {
 		table = slices.DeleteFunc(table, func(c cell) bool { return !c.matches(line) })
 		require.NotEmpty(t, table, "no cell matches DAEMONPLAN_CELLS")
 	} else if !gen.IsFullRun() {
-		table = gen.SampleOf(gen.SampleOf(gen.SampleOf(thinned(table))))
+		table = gen.SampleOf(gen.SampleOf(thinned(table)))
 	}
 	wrong, played := 0, scores{}
 	for _, c := range table {

@@ -58,18 +58,18 @@ func SeedRange(usual int) (first, count int) {
 	return first, count
 }
 
-// Stride returns 5 in a small run, in which slow tests play one of five seeds or cells. Otherwise it returns 1.
+// Stride returns 20 in a small run, in which slow tests play one of 20 seeds or cells. Otherwise it returns 1.
 func Stride() int {
 	if IsSmallRun() {
-		return 5
+		return 20
 	}
 	return 1
 }
 
-// Sample returns n, or a fifth of n in a small run. It rounds up.
+// Sample returns n, or a twentieth of n in a small run. It rounds up.
 func Sample(n int) int { return (n + Stride() - 1) / Stride() }
 
-// SampleOf returns a copy of cells, or every fifth cell in a small run.
+// SampleOf returns a copy of cells, or every 20th cell in a small run.
 func SampleOf[T any](cells []T) (kept []T) {
 	for chunk := range slices.Chunk(cells, Stride()) {
 		kept = append(kept, chunk[0])

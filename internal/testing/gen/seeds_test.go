@@ -9,11 +9,11 @@ import (
 )
 
 func TestOnlySmallRunPlaysLess(t *testing.T) {
-	cells, seen := []int{0, 1, 2, 3, 4, 5}, map[string]int{"a": 1, "b": 2, "c": 3}
+	cells, seen := []int{1: 1, 19: 19, 20: 20}, map[string]int{"a": 1, "b": 2, "c": 3}
 	selectSeeds(t, "", "")
-	assert.Equal(t, 60, gen.Sample(gen.Seeds(300, 2000)))
+	assert.Equal(t, 15, gen.Sample(gen.Seeds(300, 2000)))
 	assert.Equal(t, 1, gen.Sample(1))
-	assert.Equal(t, []int{0, 5}, gen.SampleOf(cells))
+	assert.Equal(t, []int{0, 20}, gen.SampleOf(cells))
 	assert.Empty(t, gen.Missing(seen, "a", "b", "c", "d"))
 	assert.Equal(t, []string{"d"}, gen.Missing(seen, "a", "b", "d"))
 
