@@ -46,5 +46,7 @@ check_every_test_ran() {
 	declared=$(git grep --untracked -oE '^func (Test|Fuzz)\w*' -- '*_test.go' ':!*/testdata/*' |
 		sed -E 's,^,./,; s,/[^/]*:func , ,' | grep -vEf "$results/excused" | sort -u)
 	missing=$(sort -u "$results"/*/passed | comm -23 <(printf '%s\n' "$declared") -)
-	[[ -z $missing ]] || fail "no step has run these tests; see docs/testing.md:"$'\n'"$missing"
+	[[ $missing ]] || return 0
+	printf '\nno step has run these tests; see docs/testing.md:\n%s\n' "$missing"
+	end_with_failure "the check that every test has run"
 }
