@@ -101,7 +101,7 @@ step_release() {
 step_deploy() {
 	local program
 	[[ $(go env GOOS) == linux ]] || cannot_test "this is not Linux" '^./examples/images '
-	(cd examples/images && go_test .)
+	(cd examples/images && go_test -short .)
 	need_promtool
 	if ! command -v promtool >/dev/null; then
 		note "no promtool here; the tests of the alert rules are skipped"

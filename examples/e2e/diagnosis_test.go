@@ -21,7 +21,6 @@ import (
 
 // TestDiagnosis causes faults with the stock controller and real kubelets. dsplan must find each cause in a dump.
 func TestDiagnosis(t *testing.T) {
-	t.Parallel()
 	plane := startPlane(t, controlplane.Options{})
 	s := &fixture{t: t, ctx: t.Context(), plane: plane, client: plane.Client, ns: metav1.NamespaceDefault}
 	s.controller = controllers()[1].run(t, plane, launch{})

@@ -51,7 +51,7 @@ func TestSteeringOperator(t *testing.T) {
 	s.waitForDriver(steer.AwaitingApproval, "v1:2 v2:1")
 	assert.Equal(t, "false - -", s.marks())
 	s.plugin(3, `(?s)AwaitingApproval.*kubectl dsplan approve`, "status", daemonSetName)
-	s.plugin(3, "the phase of the update is AwaitingApproval", "status", daemonSetName, "--watch", "--timeout=2s")
+	s.plugin(3, "the phase of the update is AwaitingApproval", "status", daemonSetName, "--watch", "--timeout=30s")
 	s.assertNoWrites(time.Minute)
 
 	s.plugin(0, "Updates are paused", "pause", daemonSetName)

@@ -16,7 +16,6 @@ import (
 )
 
 func TestPluginReads(t *testing.T) {
-	t.Parallel()
 	c := newStillCluster(t, 3)
 	c.add("good", corev1.ConditionTrue)
 	c.add("bad", corev1.ConditionFalse)

@@ -11,7 +11,6 @@ import (
 
 // TestOtherVersions steers DaemonSets on each installed version of Kubernetes, takes them over, and hands them back.
 func TestOtherVersions(t *testing.T) {
-	t.Parallel()
 	for _, version := range installedVersions(t) {
 		t.Run(version, func(t *testing.T) {
 			c := startVersion(t, version)
@@ -112,7 +111,6 @@ func takeoverScenarios() []migrationScenario {
 // TestClusterUpgrade upgrades Kubernetes in the middle of updates, and then takes over. v1.34 encodes templates differently, so
 // its DaemonSet controller gives every DaemonSet a second revision with an equal template.
 func TestClusterUpgrade(t *testing.T) {
-	t.Parallel()
 	const from, to = "v1.33", "v1.34"
 	if versions := installedVersions(t); !slices.Contains(versions, from) || !slices.Contains(versions, to) {
 		t.Skipf("the test needs %s and %s, but %s contains %v", from, to, versionsVariable, versions)
