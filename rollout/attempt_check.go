@@ -19,7 +19,7 @@ type Notes struct {
 	Warning    error  // which part of the policy has no effect
 	GroupLabel string // the node label from which Terms.Group comes
 	Bakes      bool   // Terms.Pending waits for a bake time
-	ReadsNodes bool   // Policy.Node protects some nodes, so no node starts while one lacks its Object
+	ReadsNodes bool   // Policy.Node protects some nodes, so no node starts while an eligible one lacks its Object
 }
 
 // notesWith returns the notes of two combined rules. They name what [All] must drop.

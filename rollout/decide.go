@@ -70,11 +70,15 @@ type Wait struct {
 // If a safeguard of the policy cannot be evaluated, no node starts to update, and the reason is [IncompleteInput]. These safeguards
 // of package rollout/policy need more than the health of the pods:
 //
-//   - Gate, PrePull and InPlace need writes that a Result lacks. Use package daemonset for them.
-//   - Analysis and CanaryPerLabel need an Attempt with the Rules of the policy. With an Attempt, each pod needs its Object.
+//   - Gate needs writes that a Result lacks. Use package daemonset for it.
+//   - Analysis needs an Attempt with the Rules of the policy. With an Attempt, each pod needs its Object.
 //   - Approval, Bake and MaxFailed need the Object of the updated pods, and that of their nodes.
-//   - CanaryNodes, Waves, PerGroup, Skip and CountCordoned need the Object of each node.
+//   - CanaryNodes, Waves, PerGroup, Skip and CountCordoned need the Object of each eligible node. Another node without an Object,
+//     such as a deleted one, does not stop the update. Without an Attempt, its own pod waits while it is available.
 //   - Stages and MaxFailed count eligible nodes, so they need Node.Eligible.
+//
+// PrePull and InPlace have no effect: Decide deletes the outdated pod without a pull. Without an Attempt, CanaryPerLabel puts all
+// nodes into one pool.
 func Decide(in Input) Result {
 	c := choice{maxWaits: len(in.Nodes)}
 	c.totals.unjudged = toInt(in.cannotDecide())

@@ -59,6 +59,9 @@ func (in *Input) judge(n *Node, u *NodeUpdate, result *policyResult) Reason {
 		result.terms.Wait = IncompleteInput
 		return IncompleteInput
 	}
+	if in.mayBeProtected(n) {
+		return IncompleteInput // in the terms, it would stop all nodes
+	}
 	if in.Policy.Node != nil && n.Object != nil {
 		result.terms = in.Policy.Node(n.Object, n.Pods, in.Now)
 	}
