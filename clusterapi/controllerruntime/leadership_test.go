@@ -32,7 +32,19 @@ type slowLeader struct {
 	sent, canceled, refused atomic.Bool // the last one makes renewals of the lease fail
 }
 
-func startSlowLeader(t *testing.T) *slowLeader {
+// managerOption changes a manager. The context ends with the signal for a shutdown.
+type managerOption func(signal context.Context, o *manager.Options)
+
+func baseContexts() map[string]managerOption {
+	return map[string]managerOption{
+		"default": func(context.Context, *manager.Options) {},
+		"signal": func(signal context.Context, o *manager.Options) {
+			o.BaseContext = func() context.Context { return signal }
+		},
+	}
+}
+
+func startSlowLeader(t *testing.T, changes ...managerOption) *slowLeader {
 	t.Helper()
 	l := &slowLeader{ended: make(chan error, 1), proceed: make(chan struct{})}
 	s, leases := serverWithMine(t), kubefake.NewClientset()
@@ -52,7 +64,7 @@ func startSlowLeader(t *testing.T) *slowLeader {
 		return l.refused.Load(), nil, errors.New("no access")
 	})
 	skip, deadline, retry := true, time.Second, 100*time.Millisecond
-	mgr := must(manager.New(configFor(s), manager.Options{
+	options := manager.Options{
 		MapperProvider: func(*rest.Config, *http.Client) (meta.RESTMapper, error) { return mapper(), nil },
 		Metrics:        server.Options{BindAddress: "0"},
 		Controller:     config.Controller{SkipNameValidation: &skip},
@@ -61,26 +73,51 @@ func startSlowLeader(t *testing.T) *slowLeader {
 			LeaseMeta: metav1.ObjectMeta{Namespace: "ops", Name: "lease"}, Client: leases.CoordinationV1(),
 			LockConfig: resourcelock.ResourceLockConfig{Identity: "me"},
 		},
-	}))
-	require.NoError(t, setupController(mgr))
+	}
 	ctx, stop := context.WithCancel(t.Context())
 	l.stop = stop
+	for _, change := range changes {
+		change(ctx, &options)
+	}
+	mgr := must(manager.New(configFor(s), options))
+	require.NoError(t, setupController(mgr))
 	go func() { l.ended <- mgr.Start(ctx) }()
 	require.Eventually(t, l.sent.Load, timeout, tick)
 	return l
 }
 
 func TestLostLeaseCancelsCalls(t *testing.T) {
-	l := startSlowLeader(t)
-	l.refused.Store(true)
-	require.ErrorContains(t, <-l.ended, "leader election lost")
-	require.Eventually(t, l.canceled.Load, 8*time.Second, tick, "only in a shutdown does a call get ten seconds")
+	for name, base := range baseContexts() {
+		t.Run(name, func(t *testing.T) {
+			l := startSlowLeader(t, base)
+			l.refused.Store(true)
+			require.ErrorContains(t, <-l.ended, "leader election lost")
+			require.Eventually(t, l.canceled.Load, 8*time.Second, tick, "only in a shutdown does a call get ten seconds")
+		})
+	}
 }
 
 func TestShutdownWithLeaseLetsCallsFinish(t *testing.T) {
-	l := startSlowLeader(t)
-	l.stop()
-	require.Never(t, l.canceled.Load, 500*time.Millisecond, tick)
-	close(l.proceed)
-	require.NoError(t, <-l.ended)
+	for name, base := range baseContexts() {
+		t.Run(name, func(t *testing.T) {
+			l := startSlowLeader(t, base)
+			l.stop()
+			require.Never(t, l.canceled.Load, 500*time.Millisecond, tick)
+			close(l.proceed)
+			require.NoError(t, <-l.ended)
+		})
+	}
+}
+
+// After its GracefulShutdownTimeout, the manager gives up the lease.
+func TestEndOfShutdownCancelsCalls(t *testing.T) {
+	for name, base := range baseContexts() {
+		t.Run(name, func(t *testing.T) {
+			limit := 300 * time.Millisecond
+			l := startSlowLeader(t, base, func(_ context.Context, o *manager.Options) { o.GracefulShutdownTimeout = &limit })
+			l.stop()
+			require.ErrorIs(t, <-l.ended, context.DeadlineExceeded)
+			require.Eventually(t, l.canceled.Load, 8*time.Second, tick)
+		})
+	}
 }

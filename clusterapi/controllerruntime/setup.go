@@ -11,6 +11,7 @@ import (
 	"github.com/daemonplan/daemonplan/clusterapi/steering"
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/internal/cutoff"
+	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/go-logr/logr"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -69,7 +70,7 @@ func SetupWithManager(mgr manager.Manager, options Options) (*clusterapi.Driver,
 		options.Driver.Logger = slog.New(logr.ToSlogHandler(mgr.GetLogger().WithName(options.Name)))
 	}
 	planning := &options.Driver.Options
-	if !planning.Owner.Empty() {
+	if kube.IsCustomOwner(planning.Owner) {
 		return nil, errors.New("controllerruntime: Options.Driver.Options.Owner is set; use Options.Owner")
 	}
 	if options.Owner != nil {
@@ -104,8 +105,8 @@ func SetupWithManager(mgr manager.Manager, options Options) (*clusterapi.Driver,
 }
 
 func (o *Options) addController(mgr manager.Manager, api *API, mapper *clusterapi.EventMapper, syncer clusterapi.Syncer) error {
-	leading, end := context.WithCancel(context.Background()) //nolint:forbidigo // the manager has no context yet
-	if err := mgr.Add(leadership{mgr, end}); err != nil {
+	leader, err := addLeadership(mgr)
+	if err != nil {
 		return err
 	}
 	return builder.ControllerManagedBy(mgr).
@@ -115,7 +116,7 @@ func (o *Options) addController(mgr manager.Manager, api *API, mapper *clusterap
 		Watches(&corev1.Pod{}, eventHandler(mapper.Pod)).
 		Watches(&appsv1.ControllerRevision{}, eventHandler(mapper.Revision)).
 		Watches(&corev1.Node{}, eventHandler(mapper.Node)).
-		Complete(reconciler(leading, syncer))
+		Complete(reconciler(leader, syncer))
 }
 
 // configureSyncer returns the function that turns the Driver into the Syncer of the work queue.
@@ -141,9 +142,11 @@ func (a *API) daemonSetChanged(mapper *clusterapi.EventMapper) func(prev, cur *a
 	}
 }
 
-// reconciler returns a Reconciler that runs one sync for each request. Its calls are canceled when leading is done.
-func reconciler(leading context.Context, syncer clusterapi.Syncer) reconcile.Reconciler {
+// reconciler returns a Reconciler that runs one sync for each request. Its calls are canceled when the leadership ends.
+func reconciler(leader leadership, syncer clusterapi.Syncer) reconcile.Reconciler {
 	return reconcile.Func(func(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
+		leading, cancel := leader.forSync(ctx)
+		defer cancel()
 		result, err := syncer.Sync(cutoff.With(ctx, leading), request.NamespacedName)
 		if err != nil {
 			return reconcile.Result{}, err // the rate limiter decides when to retry
