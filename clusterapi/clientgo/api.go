@@ -52,7 +52,7 @@ func (a *API) CreatePod(ctx context.Context, pod *corev1.Pod) (*corev1.Pod, erro
 	if err != nil {
 		return stored, err
 	}
-	return fakeclient.Complete(ctx, stored, a.PatchPod)
+	return fakeclient.Complete(ctx, stored, a.PatchPod), nil
 }
 
 // PatchPod implements clusterapi.Writer.
@@ -83,7 +83,7 @@ func (a *API) CreateRevision(ctx context.Context, revision *appsv1.ControllerRev
 	if err != nil {
 		return stored, err
 	}
-	return fakeclient.Complete(ctx, stored, a.PatchRevision)
+	return fakeclient.Complete(ctx, stored, a.PatchRevision), nil
 }
 
 // UpdateRevision implements clusterapi.Writer.

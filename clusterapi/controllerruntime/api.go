@@ -110,7 +110,7 @@ func (a *API) CreatePod(ctx context.Context, pod *corev1.Pod) (*corev1.Pod, erro
 	if err := a.Client.Create(ctx, pod); err != nil {
 		return nil, err
 	}
-	return fakeclient.Complete(ctx, pod, a.PatchPod)
+	return fakeclient.Complete(ctx, pod, a.PatchPod), nil
 }
 
 // PatchPod implements clusterapi.Writer.
@@ -143,7 +143,7 @@ func (a *API) CreateRevision(ctx context.Context, revision *appsv1.ControllerRev
 	if err := a.Client.Create(ctx, revision); err != nil {
 		return nil, err
 	}
-	return fakeclient.Complete(ctx, revision, a.PatchRevision)
+	return fakeclient.Complete(ctx, revision, a.PatchRevision), nil
 }
 
 // UpdateRevision implements clusterapi.Writer.

@@ -1,6 +1,7 @@
 package controllerruntime_test
 
 import (
+	"context"
 	"log/slog"
 	"strings"
 	"testing"
@@ -11,6 +12,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/plantest"
 	"github.com/daemonplan/daemonplan/internal/testing/apiserver"
+	"github.com/daemonplan/daemonplan/rollout"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
@@ -19,6 +21,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	clientfake "sigs.k8s.io/controller-runtime/pkg/client/fake"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/daemonplan/daemonplan/clusterapi/controllerruntime"
@@ -32,6 +35,8 @@ func withMetadata(ds *appsv1.DaemonSet) *appsv1.DaemonSet {
 		built.ObjectMeta = metav1.ObjectMeta{Namespace: ds.Namespace, Name: ds.Name + "-daemon", Labels: own, Annotations: own}
 	case "empty":
 		built.ObjectMeta = metav1.ObjectMeta{}
+	case "no version":
+		built.ObjectMeta = metav1.ObjectMeta{Namespace: ds.Namespace, Name: ds.Name, UID: ds.UID}
 	case "renamed":
 		built.Name += "-daemon"
 	case "other namespace":
@@ -74,7 +79,8 @@ func TestIdentityComesFromTheResource(t *testing.T) {
 		"empty":           {set{"user": "1"}, set{"metadata": "empty", paused: "true"}},
 		"renamed":         {set{"user": "1"}, set{"metadata": "renamed", paused: "true"}},
 		"other namespace": {set{"user": "1"}, set{"metadata": "other namespace", paused: "true"}},
-		"replaced":        {set{"own": "1"}, set{"own": "1", paused: "true"}},
+		"replaced":        {set{"own": "1"}, set{"own": "1"}},
+		"no version":      {set{"user": "1"}, set{"metadata": "no version", paused: "true"}},
 		"resumed":         {set{"user": "1"}, set{"metadata": "resumed", paused: "false"}},
 	} {
 		t.Run(metadata, func(t *testing.T) {
@@ -92,6 +98,19 @@ func TestIdentityComesFromTheResource(t *testing.T) {
 			require.Equal(t, want.annotations, ds.Annotations)
 			require.EqualValues(t, 1, ds.Status.ObservedGeneration)
 		})
+	}
+}
+
+// An operator can keep approvals, pauses and orders to itself.
+func TestWithheldAnnotations(t *testing.T) {
+	for _, key := range []string{policy.ApprovedAnnotation, policy.PausedAnnotation, rollout.OrderAnnotation} {
+		for metadata, want := range map[string]bool{"replaced": false, "copied": true, "fresh": true} {
+			resource := newAgent("ops", metadata)
+			resource.Annotations[key] = "by a user"
+			c := fakeClientWith(t, resource).Build()
+			objects := must((&controllerruntime.API{Client: c, Live: c, Owner: &agent{}}).Observe(t.Context(), client.ObjectKeyFromObject(resource)))
+			require.Equal(t, want, metav1.HasAnnotation(objects.DaemonSet.ObjectMeta, key), "%s in %s metadata", key, metadata)
+		}
 	}
 }
 
@@ -155,4 +174,12 @@ func TestAPIWithoutLive(t *testing.T) {
 	require.ErrorContains(t, err, "needs both Client and Live")
 	_, err = api.GetRevision(t.Context(), client.ObjectKeyFromObject(resource))
 	require.ErrorContains(t, err, "needs both Client and Live")
+}
+
+func TestFakeClientStoresNothing(t *testing.T) {
+	discard := func(context.Context, client.WithWatch, client.Object, ...client.CreateOption) error { return nil }
+	api := &controllerruntime.API{Client: clientfake.NewClientBuilder().WithInterceptorFuncs(interceptor.Funcs{Create: discard}).Build()}
+	name := metav1.ObjectMeta{Namespace: "ops", Name: "new"}
+	require.Equal(t, name, must(api.CreatePod(t.Context(), &corev1.Pod{ObjectMeta: name})).ObjectMeta)
+	require.Equal(t, name, must(api.CreateRevision(t.Context(), &appsv1.ControllerRevision{ObjectMeta: name})).ObjectMeta)
 }

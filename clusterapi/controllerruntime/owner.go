@@ -7,8 +7,6 @@ import (
 	"fmt"
 
 	"github.com/daemonplan/daemonplan/internal/kube"
-	"github.com/daemonplan/daemonplan/rollout"
-	"github.com/daemonplan/daemonplan/rollout/policy"
 	appsv1 "k8s.io/api/apps/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -33,9 +31,9 @@ type Owner interface {
 	// SetDaemonSetStatus received. The selector must never change, or the old pods lose their owner and keep running.
 	//
 	// The name, namespace and UID always come from the resource. For a cluster-scoped resource, set the namespace of the pods, and
-	// never change it. If the result has a copy of the ObjectMeta, its labels and annotations stay as they are. With other metadata,
-	// they are added to those of the resource. In both cases, the annotations that pause, approve, abort and retry are passed on,
-	// unless the result has its own values.
+	// never change it. If the result has a copy of the ObjectMeta, its labels and annotations stay as they are. A pause,
+	// approval, abort or retry then has no effect if the method drops its annotation. With other metadata, the labels and annotations
+	// are added to those of the resource. A copy has the name, namespace, UID, resource version and generation of the resource.
 	//
 	// Nil means that the resource cannot be converted. Such a resource, or one with an invalid DaemonSet, keeps its pods
 	// and gets a Warning event with the reason InvalidSpec, at most every 30 minutes for each generation.
@@ -89,11 +87,6 @@ func convert(owner Owner) *appsv1.DaemonSet {
 	if !sameVersion(&built.ObjectMeta, &resource) {
 		ds.ObjectMeta = resource
 		ds.Labels, ds.Annotations = labels.Merge(resource.Labels, built.Labels), labels.Merge(resource.Annotations, built.Annotations)
-	}
-	for _, key := range []string{policy.PausedAnnotation, policy.ApprovedAnnotation, rollout.OrderAnnotation} {
-		if value, ok := resource.Annotations[key]; ok && !metav1.HasAnnotation(ds.ObjectMeta, key) {
-			ds.Annotations = labels.Merge(ds.Annotations, labels.Set{key: value})
-		}
 	}
 	return &ds
 }
