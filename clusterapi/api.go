@@ -78,7 +78,8 @@ type Reader interface {
 	// Every rollout policy needs the annotations and creation times of revisions. Policies read the creation time of nodes, and their
 	// Ready condition with its transition time. Policies read the deletion grace period of pods, and the restart counts and
 	// waiting states of all containers. Their deadlines and bake times count from the creation time of pods, and from the
-	// transition time of the Ready condition.
+	// transition time of the Ready condition. To tell a bad release from a bad node, they read the deletion timestamp of nodes, the
+	// reason and message of pods, and the state and last state of containers. They also read whether a node is unschedulable.
 	//
 	// Pull pods count as orphans, unless the adapter is a [PullPodLister]. For prePull and inPlace, pods need their readiness
 	// gates, and the name, image, container ID, image ID, readiness and state of each container.
@@ -86,8 +87,8 @@ type Reader interface {
 	// StoredTemplate should be set, and must then belong to the UID and generation of the returned DaemonSet. Without it, new
 	// pods can lack fields that are newer than k8s.io/api. [TemplateCache] supplies it, and Observe returns its errors.
 	//
-	// If the DaemonSet does not exist, Observe returns a NotFound error. Unless that error has the name of the DaemonSet, the
-	// Driver confirms it with GetDaemonSet.
+	// If the DaemonSet does not exist, or a filter of the cache hides it, Observe returns an error of apierrors.NewNotFound. If a NotFound
+	// error is about other objects, or can come from a proxy, the Driver confirms it with GetDaemonSet.
 	Observe(ctx context.Context, key types.NamespacedName) (daemonset.Objects, error)
 
 	// GetDaemonSet returns the DaemonSet from the API server, never from a cache.

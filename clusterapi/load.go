@@ -45,9 +45,7 @@ func (d *Driver) load(ctx context.Context, key types.NamespacedName, s *state) e
 	s.uid = objects.DaemonSet.UID
 	var changes podindex.Changes
 	d.unlocked(func() {
-		d.checkKind(ctx, objects.DaemonSet)
-		d.checkSteering(ctx, objects.DaemonSet)
-		d.checkOtherPods(ctx, objects)
+		d.checkObjects(ctx, objects)
 		changes = s.loadOtherPods(load, objects)
 		s.planner.Load(s.needed(objects))
 	})
@@ -77,7 +75,7 @@ func (d *Driver) observe(ctx context.Context, key types.NamespacedName) (objects
 
 // confirmNotFound returns the error of Observe. If the DaemonSet exists, or that is unknown, the result no longer satisfies IsNotFound.
 func (d *Driver) confirmNotFound(ctx context.Context, key types.NamespacedName, notFound error) error {
-	if name := kube.NameIn(notFound); name == key.Name || name == key.String() {
+	if kube.IsAboutDaemonSet(notFound, key) {
 		return notFound
 	}
 	switch ds, err := d.cfg.API.GetDaemonSet(ctx, key); {

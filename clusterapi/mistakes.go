@@ -26,6 +26,16 @@ func (d *Driver) warnOnce(ctx context.Context, message string, attributes ...any
 	}
 }
 
+// checkObjects checks a result of Observe. It ignores a DaemonSet that is not selected or is being deleted,
+// because no plan passes that one to Options.Policy.
+func (d *Driver) checkObjects(ctx context.Context, o daemonset.Objects) {
+	if d.cfg.Select(o.DaemonSet) && o.DaemonSet.DeletionTimestamp == nil {
+		d.checkKind(ctx, o.DaemonSet)
+		d.checkSteering(ctx, o.DaemonSet)
+		d.checkOtherPods(ctx, o)
+	}
+}
+
 // checkKind warns if the adapter reads a custom resource, and the pods would refer to an owner that does not exist.
 func (d *Driver) checkKind(ctx context.Context, ds *appsv1.DaemonSet) {
 	kind := ds.GroupVersionKind().GroupKind()

@@ -2,6 +2,7 @@ package clusterapi_test
 
 import (
 	"context"
+	"fmt"
 	"log/slog"
 	"strings"
 	"testing"
@@ -18,6 +19,7 @@ import (
 	"github.com/daemonplan/daemonplan/clusterapi"
 	"github.com/daemonplan/daemonplan/clusterapi/fake"
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/rollout"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
 
@@ -74,6 +76,34 @@ func TestMistakesAreLoggedOnce(t *testing.T) {
 	}
 }
 
+// A warning must not pass a DaemonSet to Options.Policy that no plan would pass.
+func TestPolicyGetsOnlyPlannedDaemonSets(t *testing.T) {
+	for name, tt := range map[string]struct {
+		selected bool
+		deleted  *metav1.Time
+		want     bool
+	}{
+		"selected":      {selected: true, want: true},
+		"not selected":  {},
+		"being deleted": {selected: true, deleted: &metav1.Time{Time: time.Unix(1, 0)}},
+	} {
+		called := false
+		w := newTestCluster(t, 1, func(c *clusterapi.Config) {
+			c.API = &defectiveAPI{ClusterAPI: c.API, observe: func(o *daemonset.Objects) {
+				o.DaemonSet.Spec.UpdateStrategy.Type, o.DaemonSet.DeletionTimestamp = appsv1.OnDeleteDaemonSetStrategyType, tt.deleted
+			}}
+			c.Select = func(*appsv1.DaemonSet) bool { return tt.selected }
+			c.Options.Policy = func(*appsv1.DaemonSet) (rollout.Policy, error) {
+				called = true
+				return policy.Canary(1), nil
+			}
+		})
+		_, err := w.driver.Sync(t.Context(), agent)
+		require.NoError(t, err, name)
+		require.Equal(t, tt.want, called, name)
+	}
+}
+
 func TestIncrementalWithoutEventMapper(t *testing.T) {
 	w := newTestCluster(t, 2)
 	driver, err := clusterapi.NewDriver(clusterapi.Config{API: w.client, Now: w.cluster.Now, Incremental: true})
@@ -121,7 +151,9 @@ func (f *failingObserver) Observe(context.Context, types.NamespacedName) (daemon
 func TestNotFoundOfAnotherObject(t *testing.T) {
 	for _, notFound := range []error{
 		apierrors.NewNotFound(corev1.Resource("nodes"), "node-00"),
-		apierrors.NewNotFound(schema.GroupResource{}, ""),
+		apierrors.NewNotFound(corev1.Resource("pods"), ""),
+		&apierrors.StatusError{ErrStatus: metav1.Status{Code: 404, Message: "no such cluster"}},
+		apierrors.NewGenericServerResponse(404, "GET", appsv1.Resource("daemonsets"), "", "", 0, true),
 		apierrors.NewGenericServerResponse(404, "GET", schema.GroupResource{}, "", "", 0, true),
 	} {
 		w := newTestCluster(t, 1, func(c *clusterapi.Config) { c.API = &failingObserver{c.API, notFound} })
@@ -138,10 +170,20 @@ func TestNotFoundOfAnotherObject(t *testing.T) {
 
 // A cache with a selector loses a DaemonSet that still exists.
 func TestNotFoundInFilteredCache(t *testing.T) {
-	for name, selected := range map[string]bool{agent.Name: true, agent.String(): true, "": false} {
+	daemonSets := appsv1.Resource("daemonsets")
+	for name, notFound := range map[string]error{
+		"name":            apierrors.NewNotFound(daemonSets, agent.Name),
+		"key":             apierrors.NewNotFound(daemonSets, agent.String()),
+		"no name":         apierrors.NewNotFound(daemonSets, ""),
+		"wrapped":         fmt.Errorf("cache: %w", apierrors.NewNotFound(daemonSets, "")),
+		"custom resource": apierrors.NewNotFound(schema.GroupResource{Resource: "nodeagents"}, ""),
+		"no resource":     apierrors.NewNotFound(schema.GroupResource{}, ""),
+		"only a reason":   &apierrors.StatusError{ErrStatus: metav1.Status{Reason: metav1.StatusReasonNotFound}},
+		"not selected":    apierrors.NewNotFound(daemonSets, "another name"),
+	} {
 		w := newTestCluster(t, 1, func(c *clusterapi.Config) {
-			c.API = &failingObserver{c.API, apierrors.NewNotFound(appsv1.Resource("daemonsets"), name)}
-			c.Select = func(*appsv1.DaemonSet) bool { return selected }
+			c.API = &failingObserver{c.API, notFound}
+			c.Select = func(*appsv1.DaemonSet) bool { return name != "not selected" }
 		})
 		result, err := w.sync()
 		require.NoError(t, err, name)

@@ -2,9 +2,12 @@ package kube
 
 import (
 	"errors"
+	"slices"
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 )
 
 // noSuchPath begins the message of a status 404 that is about no object, in client-go and the API server of Kubernetes v1.37.2.
@@ -14,8 +17,7 @@ const noSuchPath = "the server could not find the requested resource"
 // OnlyObjectNotFound returns an error that satisfies IsNotFound only if the API server has said that an object does not exist.
 // Other errors, and nil, stay as they are.
 func OnlyObjectNotFound(err error) error {
-	var status apierrors.APIStatus
-	if apierrors.IsNotFound(err) && errors.As(err, &status) && strings.HasPrefix(status.Status().Message, noSuchPath) {
+	if strings.HasPrefix(statusOf(err).Message, noSuchPath) {
 		return NeverNotFound(err)
 	}
 	return err
@@ -29,11 +31,26 @@ func NeverNotFound(err error) error {
 	return err
 }
 
-// NameIn returns the name of the object that an error of the API server is about; empty if it has none.
-func NameIn(err error) string {
-	var status apierrors.APIStatus
-	if errors.As(err, &status) && status.Status().Details != nil {
-		return status.Status().Details.Name
+// IsAboutDaemonSet reports whether a NotFound error from reading the objects of a plan says that the DaemonSet, or the custom resource,
+// is missing. An adapter need not name it.
+func IsAboutDaemonSet(notFound error, key types.NamespacedName) bool {
+	status := statusOf(notFound)
+	switch about := status.Details; {
+	case about == nil: // a proxy can send a status with its own message
+		return status.Message == ""
+	case about.Name != "":
+		return about.Name == key.Name || about.Name == key.String()
+	case slices.Contains([]string{"node", "pod", "controllerrevision"}, strings.TrimSuffix(strings.ToLower(about.Kind), "s")): // a list has failed
+		return false
 	}
-	return ""
+	return !strings.HasPrefix(status.Message, noSuchPath)
+}
+
+// statusOf is empty unless the error has a status.
+func statusOf(err error) metav1.Status {
+	var status apierrors.APIStatus
+	if errors.As(err, &status) {
+		return status.Status()
+	}
+	return metav1.Status{}
 }
