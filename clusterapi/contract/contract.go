@@ -23,6 +23,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/daemonplan/daemonplan/clusterapi"
@@ -70,8 +71,8 @@ type Harness struct {
 	StallServer func(t *testing.T) (resume func())
 
 	// Unsupported lists the functions that are nil because the implementation or the server does not
-	// support them. The contract skips the tests that need them. A nil function that is not listed fails
-	// the contract, and so does a listed function that is not nil.
+	// support them. The contract skips the tests that need them. A nil PauseCache or StallServer that is not
+	// listed fails the contract, and so does a listed function that is not nil.
 	Unsupported []Capability
 
 	// Timeout limits the waits of the tests. A call can take up to twice as long before it fails. Zero
@@ -79,7 +80,7 @@ type Harness struct {
 	Timeout time.Duration
 
 	// Policies also tests the fields of nodes and pods that only rollout policies read. Set it unless the adapter is never
-	// used with Options.Policy or package steer.
+	// used with Options.Policy or package steer. For most missing fields, the test passes and logs a warning, which go test -v shows.
 	Policies bool
 
 	// InPlace also tests clusterapi.PodUpdater, and what policies with prePull or inPlace read.
@@ -88,6 +89,10 @@ type Harness struct {
 	// OtherPodsNamespace is the name of a second existing namespace, which harnesses can share. If it is set, the contract also tests
 	// Objects.OtherPods, and the fields that decide whether pods fit. Set it if the adapter is used with Options.Scheduling or Options.Surge.
 	OtherPodsNamespace string
+
+	// StartNodeDeletion gives a node a deletion timestamp: it adds a finalizer, and deletes the node. The function finish removes the
+	// finalizer, and returns when the node is gone. Only Policies needs it. If it is nil, the test logs that it cannot check this field.
+	StartNodeDeletion func(t *testing.T, node *corev1.Node) (finish func())
 }
 
 // Capability is an optional function of a [Harness].

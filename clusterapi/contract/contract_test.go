@@ -28,6 +28,7 @@ import (
 type defect struct {
 	part    string // name of the subtest that must fail; empty if the contract must pass
 	message string // part of the output
+	warns   bool   // the contract passes, but logs a warning
 	waits   bool   // the contract finds the defect only after Harness.Timeout
 	adapter func(a *adapter)
 	harness func(h *contract.Harness)
@@ -35,7 +36,7 @@ type defect struct {
 
 func defects() map[string]defect {
 	all := map[string]defect{}
-	for _, group := range []map[string]defect{correctAdapters(), harnessDefects(), methodDefects(), observeDefects(), policyDefects(), inPlaceDefects(), otherPodDefects(), versionDefects(), createDefects(), patchDefects(), deleteDefects(), updateDefects()} {
+	for _, group := range []map[string]defect{correctAdapters(), loggedDefects(), harnessDefects(), methodDefects(), observeDefects(), policyDefects(), inPlaceDefects(), otherPodDefects(), versionDefects(), createDefects(), patchDefects(), deleteDefects(), updateDefects()} {
 		maps.Copy(all, group)
 	}
 	return all
@@ -44,6 +45,7 @@ func defects() map[string]defect {
 // correctAdapters must pass.
 func correctAdapters() map[string]defect {
 	return map[string]defect{
+		"Observe returns trimmed objects": {harness: func(h *contract.Harness) { h.OtherPodsNamespace = "" }, adapter: trimObjects},
 		"Observe returns more pods": {adapter: func(a *adapter) {
 			changeObjects(func(o *daemonset.Objects) { o.Pods = fake.List[*corev1.Pod](a.cluster, "") })(a)
 		}},
@@ -229,6 +231,7 @@ func TestDefects(t *testing.T) {
 			require.Contains(t, output, d.message)
 			if d.part == "" {
 				require.NoError(t, err, "%s", output)
+				require.Equal(t, d.warns, strings.Contains(output, "warning:"), output)
 				return
 			}
 			require.Error(t, err, "the contract did not find the defect")

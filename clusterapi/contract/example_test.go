@@ -29,6 +29,7 @@ func exampleHarness(t *testing.T) contract.Harness {
 	return contract.Harness{
 		API:       client,
 		Namespace: "default",
+		Policies:  true,
 		Create: func(t *testing.T, obj runtime.Object) runtime.Object {
 			t.Helper()
 			stored, err := call(cluster, "create", obj)
@@ -45,6 +46,17 @@ func exampleHarness(t *testing.T) contract.Harness {
 			t.Helper()
 			_, err := call(cluster, "delete", obj)
 			require.NoError(t, err)
+		},
+		StartNodeDeletion: func(t *testing.T, node *corev1.Node) func() {
+			t.Helper()
+			key := types.NamespacedName{Name: node.Name}
+			setFinalizers := func(finalizers ...string) {
+				_, err := fake.Edit(cluster, key, func(node *corev1.Node) { node.Finalizers = finalizers })
+				require.NoError(t, err)
+			}
+			setFinalizers("example.com/contract")
+			require.NoError(t, fake.Delete[*corev1.Node](cluster, key, metav1.DeleteOptions{}))
+			return func() { setFinalizers() }
 		},
 		Events: func(_ *testing.T, about daemonset.Ref) (events []daemonset.Event) {
 			for _, recorded := range cluster.Recorded() {

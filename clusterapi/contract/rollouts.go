@@ -38,6 +38,7 @@ func testObserveForPolicies(s *suite) {
 	requireObserved(s, pods, pod, timesOf)
 	s.rule = "Policies read the deletion grace period of pods, and the restart counts and waiting states of all containers"
 	requireObserved(s, pods, pod, podFieldsForPolicies)
+	s.checkPolicyFields(ds)
 }
 
 func (s *suite) requireCreationTime(stored object) metav1.Time {

@@ -12,7 +12,7 @@ import (
 //
 // The first container of a pod has the requests and host ports of the whole pod. Such a pod can be added to an Occupancy, but it
 // lacks the fields from which fit.NewMatcher would learn what the pod needs. A pod with an extended resource from a device class stays complete.
-// A node loses its annotations, images and spec.unschedulable, but keeps the taint of a cordon.
+// A node loses its annotations and images.
 func ForScheduling(obj any) (any, error) {
 	switch o := obj.(type) {
 	case *corev1.Pod:

@@ -4,6 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -12,6 +14,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/clusterapi/trim"
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/internal/policyfields"
 	"github.com/daemonplan/daemonplan/internal/testing/gen"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
@@ -36,6 +39,15 @@ func TestSamePlans(t *testing.T) {
 		got, err := daemonset.Compute(snapshot, options)
 		require.Equal(t, wantErr, err)
 		require.Equal(t, want, got, "seed %d", seed)
+	}
+}
+
+func TestKeepsWhatPoliciesRead(t *testing.T) {
+	for _, f := range []transform{trim.Object, trim.ForScheduling} {
+		node, pod := transformed(t, f, policyfields.Node()), transformed(t, f, policyfields.Pod())
+		pod.Spec.Containers[0].Resources.Requests = nil // ForScheduling adds them
+		require.Empty(t, cmp.Diff(policyfields.Node(), node, cmpopts.EquateEmpty()))
+		require.Empty(t, cmp.Diff(policyfields.Pod(), pod, cmpopts.EquateEmpty()))
 	}
 }
 

@@ -16,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/cache"
@@ -75,6 +76,7 @@ func (s *contractServer) harness(t *testing.T, stores func() map[string]cache.St
 			require.NoError(t, s.client.Status().Update(t.Context(), obj.DeepCopyObject().(client.Object)))
 		},
 		Delete:             s.delete,
+		StartNodeDeletion:  s.startNodeDeletion,
 		Events:             s.events,
 		Sync:               func(t *testing.T) { t.Helper(); s.sync(t, stores) },
 		StallServer:        s.stall,
@@ -111,6 +113,16 @@ func (s *contractServer) delete(t *testing.T, obj runtime.Object) {
 	require.Eventually(t, func() bool {
 		return apierrors.IsNotFound(s.client.Get(ctx, client.ObjectKeyFromObject(object), object))
 	}, timeout, pollInterval)
+}
+
+func (s *contractServer) startNodeDeletion(t *testing.T, node *corev1.Node) (finish func()) {
+	t.Helper()
+	setFinalizers := func(list string) {
+		require.NoError(t, s.client.Patch(t.Context(), node, client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"finalizers":`+list+`}}`))))
+	}
+	setFinalizers(`["example.com/contract"]`)
+	require.NoError(t, s.client.Delete(t.Context(), node))
+	return func() { setFinalizers(`[]`) }
 }
 
 func (s *contractServer) resumeCache() {

@@ -41,6 +41,17 @@ func Harness(cluster *fake.Cluster, events func() []fake.RecordedEvent) contract
 			t.Helper()
 			require.NoError(t, accessTo(t, cluster, obj).remove())
 		},
+		StartNodeDeletion: func(t *testing.T, node *corev1.Node) func() {
+			t.Helper()
+			key := types.NamespacedName{Name: node.Name}
+			setFinalizers := func(finalizers ...string) {
+				_, err := fake.Edit(cluster, key, func(node *corev1.Node) { node.Finalizers = finalizers })
+				require.NoError(t, err)
+			}
+			setFinalizers("example.com/contract")
+			require.NoError(t, fake.Delete[*corev1.Node](cluster, key, metav1.DeleteOptions{}))
+			return func() { setFinalizers() }
+		},
 		Events: func(_ *testing.T, about daemonset.Ref) []daemonset.Event {
 			var found []daemonset.Event
 			for _, recorded := range events() {

@@ -30,6 +30,7 @@ var imports = map[string][]string{
 	"internal/precondition":           nil,
 	"internal/cutoff":                 nil,
 	"internal/fakeclient":             {"daemonset"},
+	"internal/policyfields":           {"daemonset", "rollout"},
 	"internal/link":                   nil,
 	"internal/podindex":               {"expectations", "internal/kube", "placement", "placement/fit"},
 	"internal/ptr":                    nil,
@@ -56,10 +57,10 @@ var imports = map[string][]string{
 	"daemonset/control":               {"daemonset/internal/refusal", "daemonset/internal/revisiondata", "daemonset", "daemonset/steer", "daemonset/internal/condition", "daemonset/internal/inspect", "daemonset/internal/plain", "rollout", "rollout/policy", "internal/yamltext", "internal/deploytool", "daemonset/internal/advice"},
 	"daemonset/dump":                  {"internal/kube", "daemonset/steer", "daemonset/internal/inspect", "daemonset", "daemonset/internal/plain", "rollout/policy", "rollout", "internal/yamltext"},
 	"daemonset/plantest":              {"daemonset/internal/refusal", "daemonset/explain", "placement", "internal/hashtext", "daemonset", "daemonset/dump", "daemonset/steer", "rollout/policy", "daemonset/control", "daemonset/diff", "daemonset/simulate", "daemonset/internal/defaults", "daemonset/internal/inspect", "daemonset/internal/method", "internal/lifecycle", "internal/ptr", "rollout"},
-	"clusterapi":                      {"internal/cutoff", "internal/link", "internal/podindex", "internal/kube", "internal/storedtext", "internal/pulls", "daemonset", "daemonset/events", "backoff", "expectations"}, // without placement and rollout, because it makes no decisions
+	"clusterapi":                      {"internal/cutoff", "internal/link", "internal/podindex", "internal/kube", "internal/storedtext", "internal/pulls", "daemonset", "daemonset/events", "daemonset/steer", "backoff", "expectations"}, // without placement and rollout, because it makes no decisions
 	"clusterapi/steering":             {"internal/link", "internal/precondition", "internal/storedtext", "internal/kube", "clusterapi", "daemonset", "daemonset/steer", "placement", "rollout", "rollout/policy"},
 	"clusterapi/trim":                 {"internal/kube", "placement", "placement/fit", "internal/deploytool"},
-	"clusterapi/contract":             {"clusterapi", "daemonset", "placement"},
+	"clusterapi/contract":             {"internal/policyfields", "clusterapi", "daemonset", "placement"},
 	"clusterapi/fake":                 {"internal/precondition", "internal/kube", "clusterapi", "daemonset", "placement", "rollout", "backoff", "expectations", "internal/lifecycle", "internal/ptr"},
 }
 

@@ -9,9 +9,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
-	corev1 "k8s.io/api/core/v1"
 
-	"github.com/daemonplan/daemonplan/clusterapi/trim"
+	"github.com/daemonplan/daemonplan/internal/policyfields"
 )
 
 // ruleFiles matches the files with the rules of policies, and with the facts about pods and nodes that those use.
@@ -19,9 +18,9 @@ var ruleFiles = regexp.MustCompile(`/(rollout/|daemonset/policy|daemonset/intern
 
 var conditionType = regexp.MustCompile(`^(Pod|Node)ConditionType\.`)
 
-// TestRulesReadNoDroppedField finds a rule that would do nothing in our programs, even if no rig sets its field.
+// TestRulesReadNoDroppedField finds a rule that would do nothing with a trimmed cache, even if no rig sets its field.
 func TestRulesReadNoDroppedField(t *testing.T) {
-	kept, used := keptFields(t), []string{}
+	listed, used := listedFields(), []string{}
 	for _, s := range load(t, root, "./rollout/...", "./daemonset", "./daemonset/internal/advice", "./internal/kube", "./internal/pulls") {
 		for _, file := range s.files {
 			name, _, _ := strings.Cut(s.place(file.Pos()), ":")
@@ -29,16 +28,16 @@ func TestRulesReadNoDroppedField(t *testing.T) {
 				continue
 			}
 			for _, field := range s.coreFields(file) {
-				isKept, isKnown := kept[field]
-				if !isKept && (isKnown || conditionType.MatchString(field)) {
-					t.Errorf("%s reads %s, which package trim drops", name, field)
+				isListed, isKnown := listed[field]
+				if !isListed && (isKnown || conditionType.MatchString(field)) {
+					t.Errorf("%s reads %s, which is not in package policyfields", name, field)
 				}
 				used = append(used, field)
 			}
 		}
 	}
 	require.Subset(t, used, []string{"ContainerStatus.LastTerminationState", "Node.CreationTimestamp", "PodConditionType.PodReady"}, "the search must find fields")
-	require.Subset(t, kept, map[string]bool{"ContainerStateTerminated.Message": false, "Node.Annotations": false}, "it must know dropped ones")
+	require.Subset(t, listed, map[string]bool{"ContainerStateTerminated.Message": false, "Node.Annotations": false}, "it must know dropped ones")
 }
 
 // coreFields returns the fields of k8s.io/api/core/v1 that a file uses, such as "PodStatus.Phase". A getter counts as its field.
@@ -61,27 +60,20 @@ func (s source) coreFields(file *ast.File) (fields []string) {
 	return fields
 }
 
-// keptFields trims a daemon pod and a node in which all fields are set, and reports for each field whether it is left.
-func keptFields(t *testing.T) map[string]bool {
-	t.Helper()
-	pod, node := &corev1.Pod{}, &corev1.Node{}
-	fill(reflect.ValueOf(pod).Elem(), 1)
-	fill(reflect.ValueOf(node).Elem(), 1)
-	pod.Annotations["daemonplan.dev/any"] = "x"
-	pod.Status.Conditions[0].Type, node.Status.Conditions[0].Type = corev1.PodReady, corev1.NodeReady
-	kept := map[string]bool{"PodConditionType.PodReady": true, "NodeConditionType.NodeReady": true}
-	for _, object := range []any{pod, node} {
-		trimmed, err := trim.Object(object)
-		require.NoError(t, err)
-		noteSetFields(reflect.ValueOf(trimmed), kept)
-	}
-	return kept
+// listedFields reports for each field of a node or pod whether package policyfields lists it.
+func listedFields() map[string]bool {
+	listed := map[string]bool{"PodConditionType.PodReady": true, "NodeConditionType.NodeReady": true}
+	noteSetFields(reflect.ValueOf(policyfields.Node()), listed)
+	noteSetFields(reflect.ValueOf(policyfields.Pod()), listed)
+	return listed
 }
 
 func noteSetFields(v reflect.Value, isSet map[string]bool) {
 	switch v = reflect.Indirect(v); {
-	case v.Kind() == reflect.Slice && v.Len() > 0:
-		noteSetFields(v.Index(0), isSet)
+	case v.Kind() == reflect.Slice:
+		for i := range v.Len() {
+			noteSetFields(v.Index(i), isSet)
+		}
 	case v.Kind() == reflect.Struct:
 		for _, field := range reflect.VisibleFields(v.Type()) {
 			name, value := v.Type().Name()+"."+field.Name, v.FieldByIndex(field.Index)
