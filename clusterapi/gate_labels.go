@@ -6,6 +6,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/steer"
 	"github.com/daemonplan/daemonplan/internal/link"
 )
 
@@ -35,4 +36,12 @@ func (o *Observation) snapshotWithLabels(nodeLabel, podLabel string) (snapshot d
 		s.absentLabels = keys
 	}
 	return snapshot, found
+}
+
+// gateHoldsNode reports whether a gate in Go, which belongs to another program, has yet to release a node.
+func (a *applier) gateHoldsNode() (holds bool) {
+	defer a.hold(a.state)()
+	keys := labelKeys{node: steer.GateLabel(a.daemonSet)}
+	a.unlocked(func() { holds = slices.ContainsFunc(a.state.planner.Snapshot().Objects.Nodes, keys.onNode) })
+	return holds
 }

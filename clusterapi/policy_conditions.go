@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/daemonset/steer"
 )
 
 // report returns the conditions to write. It also returns the events that replace those of the plan once the status is stored.
@@ -25,6 +26,8 @@ func (a *applier) report() ([]appsv1.DaemonSetCondition, []daemonset.Event) {
 		return a.withdrawRolledOut(string(a.plan.Reason), "The controller cannot act on the latest spec."), events
 	}
 	conditions, announced := a.plan.Rollout.Report(ds, a.now)
+	// An older operator forgets the DaemonSet once Steered is false, and would never release its nodes.
+	conditions = slices.DeleteFunc(conditions, func(c appsv1.DaemonSetCondition) bool { return c.Type == steer.Steered && a.gateHoldsNode() })
 	switch {
 	case a.plan.Rollout == nil:
 		a.awaitHandBack(conditions)

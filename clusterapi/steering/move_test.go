@@ -7,8 +7,11 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/daemonplan/daemonplan/clusterapi"
+	"github.com/daemonplan/daemonplan/clusterapi/fake"
 	"github.com/daemonplan/daemonplan/daemonset/plantest"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
 	"github.com/daemonplan/daemonplan/rollout"
@@ -83,4 +86,61 @@ func TestSlowGateIsReleasedBesideController(t *testing.T) {
 	w.run(time.Minute)
 	assert.Equal(t, "HandedBack v2 v2 v2", w.state())
 	w.requireIdle()
+}
+
+// An operator of the fourth release hands a DaemonSet back only while Steered is true.
+func TestOlderOperatorReleasesItsNode(t *testing.T) {
+	for name, changePolicy := range map[string]func(*appsv1.DaemonSet){"policy": plantest.Policy("{canary: {nodes: 1}}"), "no policy": removePolicy} {
+		t.Run(name, func(t *testing.T) {
+			w, _ := withGate(t)
+			w.useController()
+			operator := w.programs[1]
+			w.programs = w.programs[:1] // the operator is down during the move
+			w.edit(func(ds *appsv1.DaemonSet) { rollingUpdate(ds); changePolicy(ds); ds.Labels = nil })
+			w.run(5 * time.Minute)
+			require.Contains(t, w.state(), " v2* v2 v2")
+			require.Equal(t, "True False", w.steeringConditions())
+			w.requireIdle()
+
+			for range 10 {
+				if steer.IsSteered(w.daemonSet()) {
+					operator.work()
+				}
+				w.run(time.Second)
+			}
+			assert.Contains(t, w.state(), " v2 v2 v2")
+			assert.Equal(t, "False False", w.steeringConditions())
+		})
+	}
+}
+
+// The operator is gone for good, so a user releases its node.
+func TestSteeringEndsWithTheLastGateLabel(t *testing.T) {
+	for name, changePolicy := range map[string]func(*appsv1.DaemonSet){"policy": func(*appsv1.DaemonSet) {}, "no policy": removePolicy} {
+		t.Run(name, func(t *testing.T) {
+			w := beforeMove(t)
+			w.labelNode("n0", steer.GateLabel(w.daemonSet()))
+			w.edit(func(ds *appsv1.DaemonSet) { rollingUpdate(ds); changePolicy(ds) })
+			w.run(5 * time.Minute)
+			require.Equal(t, "True False", w.steeringConditions())
+			w.labelNode("n0", steer.GateLabel(plantest.DaemonSet("ops/other")))
+			w.run(2 * time.Minute)
+			assert.Equal(t, "False False", w.steeringConditions())
+			w.requireIdle()
+		})
+	}
+}
+
+func TestRejectionStaysWhileGateHoldsNode(t *testing.T) {
+	w := beforeMove(t)
+	w.labelNode("n0", steer.GateLabel(w.daemonSet()))
+	w.edit(rollingUpdate)
+	w.edit(annotate(rollout.OrderAnnotation, "1 reject "+must(steer.Preview(w.snapshot(), steer.ProgramOptions())).Revision.Hash))
+	w.edit(removePolicy)
+	assert.Equal(t, "Rejected v1* v1 v1", w.state())
+}
+
+// labelNode replaces the labels of a node by that of a gate.
+func (w *world) labelNode(name, gateLabel string) {
+	must(fake.Edit(w.cluster, types.NamespacedName{Name: name}, func(n *corev1.Node) { n.Labels = map[string]string{gateLabel: rollout.GateWorking} }))
 }

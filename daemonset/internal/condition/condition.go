@@ -29,9 +29,10 @@ const (
 func MissedUpdates(ds *appsv1.DaemonSet) bool { return Of(ds, Recorded).Reason == HandedBack }
 
 // WasLastSteered reports whether a program has steered the DaemonSet, and no controller has followed its policy since.
+// While a gate holds a node, Steered stays true, and only Recorded shows the move.
 func WasLastSteered(ds *appsv1.DaemonSet) bool {
 	c := Of(ds, Steered)
-	return c.Type != "" && c.Reason != MovedToController
+	return c.Type != "" && c.Reason != MovedToController && Of(ds, Recorded).Reason != MovedToController
 }
 
 // Of returns a condition of the DaemonSet, or an empty one.
