@@ -163,6 +163,8 @@ linters:
         - pattern: '^rand\.(Int|Intn|IntnRange|Int63nRange|Perm|Seed|String)$'
           pkg: '^k8s\.io/apimachinery/pkg/util/rand$'
           msg: plans are deterministic; only SafeEncodeString is wanted
+        - pattern: '^schema\.GroupVersionKind\.Empty$'
+          msg: an owner can also name apps/v1 DaemonSet; ask kube.IsCustomOwner
 
     govet:
       enable-all: true
@@ -214,6 +216,10 @@ linters:
       - path-except: ^examples/
         linters: [staticcheck]
         text: '^SA1019: .*/util/dump\.ForHash is deprecated'
+      # A judge shares no code with what it judges.
+      - path: ^internal/testing/
+        linters: [forbidigo]
+        text: IsCustomOwner
       # A command has a clock, a context and an output of its own.
       - path: ^examples/
         linters: [forbidigo]

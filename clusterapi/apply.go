@@ -10,9 +10,11 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
 var (
@@ -80,7 +82,7 @@ func (d *Driver) beginApply(o *Observation, plan daemonset.Plan) error {
 		return errOtherDriver
 	case plan.DaemonSetRef != ref:
 		return fmt.Errorf("clusterapi: the plan is for DaemonSet %v, and the observation for %v", plan.DaemonSetRef, ref)
-	case plan.Owner != metav1.GroupVersionKind(d.cfg.Options.Owner):
+	case kube.OwnerKind(schema.GroupVersionKind(plan.Owner)) != kube.OwnerKind(d.cfg.Options.Owner):
 		return fmt.Errorf("clusterapi: the plan has the owner kind %q, and the Driver %q; set Options.Owner for both", plan.Owner.Kind, d.cfg.Options.Owner.Kind)
 	case o.state.lock.running:
 		return &PostponedError{Reason: "another sync is running", After: postponedDelay}

@@ -11,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
 // invalidInterval is the time between events about one generation. By default, an API server deletes events after an hour.
@@ -19,7 +20,7 @@ const invalidInterval = 30 * time.Minute
 // reportInvalid publishes why a custom resource cannot be planned. DaemonSets need no event, because the API server validates them.
 func (d *Driver) reportInvalid(ctx context.Context, o *Observation, err error) {
 	var invalid *daemonset.InvalidError
-	if d.cfg.DryRun || d.cfg.Options.Owner.Empty() || !errors.As(err, &invalid) {
+	if d.cfg.DryRun || !kube.IsCustomOwner(d.cfg.Options.Owner) || !errors.As(err, &invalid) {
 		return
 	}
 	ds := o.DaemonSet()

@@ -65,6 +65,15 @@ func TestPlanForAnotherOwner(t *testing.T) {
 	require.Empty(t, w.pods())
 }
 
+func TestEmptyOwnerIsDaemonSet(t *testing.T) {
+	w := newTestCluster(t, 1, func(c *clusterapi.Config) { c.Options.Owner = appsv1.SchemeGroupVersion.WithKind("DaemonSet") })
+	_, err := w.driver.SyncWith(t.Context(), agent, func(o *clusterapi.Observation) (daemonset.Plan, error) {
+		return daemonset.Compute(o.Snapshot(), daemonset.Options{})
+	})
+	require.NoError(t, err)
+	require.Len(t, w.pods(), 1)
+}
+
 // TestWrongOwner shows what happens without the option: the garbage collector deletes the pods.
 func TestWrongOwner(t *testing.T) {
 	w := newTestCluster(t, 1)

@@ -59,6 +59,17 @@ func TestRollback(t *testing.T) {
 	require.Equal(t, 2, w.count(clusterapi.RollBack, clusterapi.Done), "another update can be rolled back, too")
 }
 
+func TestRollbackIfOwnerNamesDaemonSet(t *testing.T) {
+	w := newRollbackCluster(t)
+	w.restart(func(c *clusterapi.Config) {
+		c.Options = daemonset.Options{Owner: appsv1.SchemeGroupVersion.WithKind("DaemonSet"), Policy: policy.FromAnnotation(policy.Annotation)}
+	})
+	w.update("bad")
+	w.run(5 * time.Minute)
+	w.requireVersion("v1", 4)
+	require.Equal(t, 1, w.count(clusterapi.RollBack, clusterapi.Done))
+}
+
 // TestRollbackWithoutEventsOfOwnWrites syncs only after a change of a pod, and after RequeueAfter.
 func TestRollbackWithoutEventsOfOwnWrites(t *testing.T) {
 	for _, more := range []string{"", "\nkeepSpec: true"} {

@@ -52,7 +52,7 @@ func parseDaemonSet(obj *appsv1.DaemonSet, o Options) (daemonSet, error) {
 	if err != nil {
 		return daemonSet{}, &InvalidError{Field: "daemonSet.spec.selector", Err: err}
 	}
-	ds := daemonSet{obj: obj, ref: refTo(&obj.ObjectMeta), kind: o.ownerKind(), selector: selector, version: o.EmulatedVersion, steered: o.Steer}
+	ds := daemonSet{obj: obj, ref: refTo(&obj.ObjectMeta), kind: kube.OwnerKind(o.Owner), selector: selector, version: o.EmulatedVersion, steered: o.Steer}
 	if ds.skipReason() == "" {
 		err = ds.parseSpec(&obj.Spec)
 	}

@@ -20,8 +20,8 @@ const DefaultBurst = 250
 // Options change how plans are made. The zero value behaves like Kubernetes v1.37.2.
 type Options struct {
 	// Owner is the kind of the custom resource that owns the pods and revisions. The DaemonSet in the snapshot must then
-	// have the metadata of the custom resource; plans ignore a copied annotation with the template generation. If Owner is empty,
-	// the DaemonSet is the owner.
+	// have the metadata of the custom resource; plans ignore a copied annotation with the template generation. If Owner is empty
+	// or apps/v1 DaemonSet, the DaemonSet is the owner.
 	Owner schema.GroupVersionKind
 	// Burst limits the creates and the deletes of one plan. Zero or less means DefaultBurst.
 	// The same number limits its pulls, new gate requests and patches together.

@@ -12,6 +12,7 @@ import (
 	"github.com/daemonplan/daemonplan/clusterapi"
 	"github.com/daemonplan/daemonplan/clusterapi/steering"
 	"github.com/daemonplan/daemonplan/daemonset"
+	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/prometheus/client_golang/prometheus"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/client-go/informers"
@@ -90,7 +91,7 @@ func New(cfg Config) (*Controller, error) {
 	if cfg.Client == nil {
 		return nil, errors.New("clientgo: Config.Client is nil")
 	}
-	if !cfg.Driver.Options.Owner.Empty() {
+	if kube.IsCustomOwner(cfg.Driver.Options.Owner) {
 		return nil, errors.New("clientgo: Config.Driver.Options.Owner is set, but a Controller reconciles only DaemonSets")
 	}
 	api := &API{Client: cfg.Client, Recorder: cfg.Recorder}

@@ -11,17 +11,21 @@ import (
 
 	"github.com/daemonplan/daemonplan/clusterapi"
 	"github.com/daemonplan/daemonplan/clusterapi/fake"
+	"github.com/daemonplan/daemonplan/clusterapi/steering"
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/plantest"
 	"github.com/daemonplan/daemonplan/rollout"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 	"github.com/stretchr/testify/require"
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	clientfake "k8s.io/client-go/kubernetes/fake"
+	kubetesting "k8s.io/client-go/testing"
 
 	"github.com/daemonplan/daemonplan/clusterapi/clientgo"
 )
@@ -100,6 +104,34 @@ func TestFakeClientsetWithoutNamespace(t *testing.T) {
 		pods, err := client.CoreV1().Pods("").List(t.Context(), metav1.ListOptions{})
 		return err == nil && len(pods.Items) == 1
 	}, timeout, tick)
+}
+
+func TestReactorStoresNothing(t *testing.T) {
+	for _, verb := range []string{"create", "*"} {
+		client := clientfake.NewClientset()
+		client.PrependReactor(verb, "*", func(action kubetesting.Action) (bool, runtime.Object, error) {
+			if create, ok := action.(kubetesting.CreateAction); ok {
+				return true, create.GetObject(), nil
+			}
+			return true, nil, nil
+		})
+		api, meta := &clientgo.API{Client: client}, metav1.ObjectMeta{Namespace: "ops", Name: "new"}
+		pod, err := api.CreatePod(t.Context(), &corev1.Pod{ObjectMeta: meta})
+		require.NoError(t, err, verb)
+		require.Equal(t, meta, pod.ObjectMeta, verb)
+		revision, err := api.CreateRevision(t.Context(), &appsv1.ControllerRevision{ObjectMeta: meta})
+		require.NoError(t, err, verb)
+		require.Equal(t, meta, revision.ObjectMeta, verb)
+	}
+}
+
+func TestOwnerCanNameDaemonSet(t *testing.T) {
+	options := daemonset.Options{Owner: appsv1.SchemeGroupVersion.WithKind("DaemonSet")}
+	_, err := clientgo.New(clientgo.Config{
+		Client: clientfake.NewClientset(), Steering: &steering.Options{Program: "operator"},
+		Driver: clusterapi.Config{Options: options, Select: func(*appsv1.DaemonSet) bool { return true }},
+	})
+	require.NoError(t, err)
 }
 
 func TestIgnoredAPIIsLogged(t *testing.T) {

@@ -92,7 +92,7 @@ func Configure(cfg *clusterapi.Config, client Client, o Options) (func(*clustera
 	switch {
 	case cfg.Select == nil:
 		return nil, errors.New("steering: Config.Select is nil; select the DaemonSets that this program steers, such as those that it owns")
-	case !cfg.Options.Owner.Empty():
+	case kube.IsCustomOwner(cfg.Options.Owner):
 		return nil, errors.New("steering: Options.Owner is set, but only native DaemonSets can be steered")
 	}
 	if cfg.DryRun { // another program can steer the DaemonSets at the same time

@@ -55,7 +55,7 @@ func (x *DaemonSetIndex) Update(ds *appsv1.DaemonSet) {
 	position, found := x.search(key)
 	if !found {
 		x.daemonSets = slices.Insert(x.daemonSets, position, nil)
-	} else if old := x.daemonSets[position]; x.options.Owner.Empty() && old.uid == ds.UID && old.generation == ds.Generation && ds.Generation != 0 {
+	} else if old := x.daemonSets[position]; !kube.IsCustomOwner(x.options.Owner) && old.uid == ds.UID && old.generation == ds.Generation && ds.Generation != 0 {
 		// The spec is the same. This is not certain for a custom resource, because its template can also depend on metadata.
 		old.misscheduled = ds.Status.NumberMisscheduled > 0
 		if !maps.Equal(old.annotations, ds.Annotations) || !maps.Equal(old.labels, ds.Labels) {

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 	"github.com/daemonplan/daemonplan/internal/kube"
 	"github.com/daemonplan/daemonplan/placement"
@@ -24,7 +24,7 @@ func (e *evaluation) idleController() Problem {
 	case stored.ObservedGeneration == 0: // a later change of the spec has no reliable time
 		p.Since, p.Text = e.ds.CreationTimestamp.Time, "the controller has never observed the DaemonSet"
 	}
-	if kind := e.plan.Owner.Kind; p.Since.IsZero() || e.lastSeen().Sub(p.Since) <= e.options.Deadline || kind != "" && kind != string(daemonset.DaemonSetKind) {
+	if p.Since.IsZero() || e.lastSeen().Sub(p.Since) <= e.options.Deadline || kube.IsCustomOwner(schema.GroupVersionKind(e.plan.Owner)) {
 		return Problem{}
 	}
 	p.Next = "Check that kube-controller-manager, or the program that replaces its DaemonSet controller, runs and has a leader. Then read its log."

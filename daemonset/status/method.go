@@ -8,6 +8,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/internal/condition"
@@ -146,7 +147,7 @@ func (e *evaluation) howToPass(when string) daemonset.NextStep {
 		return daemonset.NextStep{Action: daemonset.ActionRetry, Text: when + " retry the rejected revision first."}
 	}
 	r := e.plan.Revision
-	if kind := e.plan.Owner.Kind; kind != "" && kind != string(daemonset.DaemonSetKind) {
+	if kube.IsCustomOwner(schema.GroupVersionKind(e.plan.Owner)) {
 		return daemonset.NextStep{Action: daemonset.ActionVerdict, Text: when + " label the pods with " + rollout.PassedLabel + "=" + r.Hash + " as their only verdict."}
 	}
 	command := fmt.Sprintf("kubectl dsplan verdict --namespace %s %s passed %s/%d", plain.ShellArg(e.ds.Namespace), plain.ShellArg(e.ds.Name), plain.ShellArg(r.Hash), r.Number)

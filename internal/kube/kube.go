@@ -77,7 +77,13 @@ func DaemonSetCondition(ds *appsv1.DaemonSet, t appsv1.DaemonSetConditionType) a
 	return appsv1.DaemonSetCondition{}
 }
 
-// IsCustomOwner reports whether the owner of daemon pods is a custom resource. The empty kind stands for a DaemonSet.
+// OwnerKind returns the kind that a value of Options.Owner means. The empty kind stands for a DaemonSet.
+func OwnerKind(owner schema.GroupVersionKind) schema.GroupVersionKind {
+	return cmp.Or(owner, appsv1.SchemeGroupVersion.WithKind("DaemonSet"))
+}
+
+// IsCustomOwner reports whether the owner of daemon pods is a custom resource. It is the only way to ask that, because
+// a DaemonSet has two spellings.
 func IsCustomOwner(kind schema.GroupVersionKind) bool {
-	return !kind.Empty() && kind.GroupKind() != schema.GroupKind{Group: appsv1.GroupName, Kind: "DaemonSet"}
+	return OwnerKind(kind).GroupKind() != schema.GroupKind{Group: appsv1.GroupName, Kind: "DaemonSet"}
 }
