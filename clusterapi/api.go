@@ -73,7 +73,8 @@ type Reader interface {
 	// Without the version, sidecars are patched.
 	//
 	// With Options.Scheduling or Options.Surge, OtherPods must contain the pods of other owners in all namespaces.
-	// This includes pinned and terminating pods. A bound pod that is in Pods need not be repeated.
+	// This includes pinned and terminating pods. A bound pod that is in Pods need not be repeated. Do not filter them by the nodes
+	// of the DaemonSet, because an incremental Driver uses them for all DaemonSets.
 	//
 	// Every rollout policy needs the annotations and creation times of revisions. Policies read the creation time of nodes, and their
 	// Ready condition with its transition time. Policies read the deletion grace period of pods, and the restart counts and

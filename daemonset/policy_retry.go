@@ -41,6 +41,8 @@ func (a *attempt) replacesUpdated(obj *corev1.Pod) bool {
 	r := &a.records.newest
 	beforeRetry := func(t time.Time) bool { return a.beginsRetry() || t.Before(r.RetriedAt) }
 	switch {
+	case rollout.UpdatedAt(obj).IsZero(): // in a store without creation times, each replacement would look as old
+		return false
 	case !beforeRetry(rollout.UpdatedAt(obj)): // this is the replacement, whatever the clock of its node says
 		return false
 	case r.Undone == "" && slices.Contains(r.UndoneOn, obj.Spec.NodeName): // the pod can be ready between two crashes; a later rejection lists other nodes

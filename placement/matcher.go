@@ -50,7 +50,7 @@ type Matcher struct {
 	affinity    [][]requirement // a node must match one of these lists; nil matches every node
 	tolerations []corev1.Toleration
 	options     Options
-	described   sync.Once // see describe
+	described   *sync.Once // see describe; a copy of the Matcher shares it, as it shares the requirements
 }
 
 // NewMatcher returns a Matcher for pods with this spec and the tolerations that [Tolerations] adds.
@@ -66,6 +66,7 @@ func NewMatcher(spec *corev1.PodSpec, options Options) *Matcher {
 		affinity:    affinityRequirements(spec.Affinity),
 		tolerations: Tolerations(spec, options),
 		options:     options,
+		described:   &sync.Once{},
 	}
 }
 

@@ -137,3 +137,10 @@ func TestHugeValues(t *testing.T) {
 	same := corev1.PodSpec{NodeSelector: set{huge: huge}}
 	assert.Equal(t, placement.Run, placement.NewMatcher(&same, placement.Options{}).Evaluate(node("n", set{huge: huge})).Decision)
 }
+
+// If a Matcher contained a lock, go vet would refuse this copy.
+func TestMatcherCanBeCopied(t *testing.T) {
+	m := placement.NewMatcher(&corev1.PodSpec{NodeSelector: map[string]string{"pool": "gpu"}}, placement.Options{})
+	copied := *m
+	assert.Equal(t, m.Evaluate(node("n", nil)), copied.Evaluate(node("n", nil)))
+}

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"time"
+
+	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
 // This file lets the Pace of a policy restrict the quotas of Select.
@@ -23,8 +25,8 @@ func (t *Totals) readPace(in *Input) {
 		progress.Attempt = in.Attempt
 		t.pace = in.Policy.Update(progress, in.Now)
 		t.pace.Reason = cmp.Or(t.pace.Reason, PartitionReached)
-		if t.pace.Reason == OutsideWindow { // the window hides a partition
-			t.inWindow = in.Policy.Update(progress, t.pace.Until)
+		if t.pace.Reason == OutsideWindow && in.Attempt != nil { // the window hides a partition from the attempt
+			t.inWindow = in.Policy.Update(progress, kube.Later(in.Now, t.pace.Until))
 			t.inWindow.Reason = cmp.Or(t.inWindow.Reason, PartitionReached)
 		}
 	}

@@ -13,7 +13,7 @@ import (
 	"github.com/daemonplan/daemonplan/placement"
 )
 
-// Describe returns a report as text for people and golden files. Programs should read the fields. The text combines
+// Describe returns a report as text for people. A release can reword it, so programs should read the fields. The text combines
 // equal nodes and lists the given number of their names; a negative number lists all.
 func Describe(r Report, names int) string { return r.describe(names, r.templateText()) }
 

@@ -11,7 +11,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 )
 
-// Describe returns an explanation as text for people and golden files. Programs should read the fields.
+// Describe returns an explanation as text for people. A release can reword it, so programs should read the fields.
 func Describe(e NodeExplanation) string {
 	d := description{withNames: true}
 	added := ""

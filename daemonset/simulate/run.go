@@ -271,7 +271,7 @@ func (s *simulation) nextRecheck(plan daemonset.Plan) time.Time {
 	for now := s.clock(); plan.Rollout != nil; {
 		at := plan.Rollout.Recheck
 		if at.IsZero() || len(s.tasks) > 0 || s.policy.Update == nil || at.Sub(s.result.Start) > s.options.Limit ||
-			s.work >= s.options.Work || !at.Equal(s.policy.Update(rollout.Progress{}, now).Until) {
+			s.work >= s.options.Work || !at.Equal(s.paceChange(plan, now)) {
 			return at
 		}
 		snapshot, options := s.snapshot(), s.options.Plan
@@ -286,6 +286,16 @@ func (s *simulation) nextRecheck(plan daemonset.Plan) time.Time {
 		}
 	}
 	return time.Time{}
+}
+
+// paceChange returns when the pace of the policy changes by itself. A user's function can rely on all fields of the progress.
+func (s *simulation) paceChange(plan daemonset.Plan, now time.Time) time.Time {
+	a := s.attempt
+	if a == nil { // no plan has needed an audit yet
+		a = s.loadAttempt(s.planner.Snapshot().Objects.Revisions, plan)
+	}
+	s.takeCensus()
+	return s.pace(a, now).Until
 }
 
 // canContinue reports whether the next sync can change something without another event. A sync that creates or deletes

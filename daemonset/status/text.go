@@ -7,7 +7,7 @@ import (
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
 )
 
-// Describe returns a report as text for people and golden files. Programs should read the fields. The text lists the
+// Describe returns a report as text for people. A release can reword it, so programs should read the fields. The text lists the
 // given number of problems, and as many left-out nodes for each reason. A negative number lists all.
 func Describe(r Report, problems int) string {
 	var lines plain.Lines

@@ -47,6 +47,16 @@ func TestRetryIsNotRejectedAgainForTheSamePod(t *testing.T) {
 	}
 }
 
+func TestRetryKeepsReplacementWithoutCreationTime(t *testing.T) {
+	s := failed(t)
+	nextWithRecord(t, s)
+	s.Objects.Pods = snapshot("nooo", "1").Objects.Pods
+	s.Objects.Pods[0].CreationTimestamp.Reset()
+	deletes := nextWithRecord(t, s).Plan.Deletes
+	require.Len(t, deletes, 1)
+	require.Equal(t, "b", deletes[0].Node)
+}
+
 func TestRetryWithoutFailuresKeepsTheRollback(t *testing.T) {
 	s := withAnnotations(snapshot("nooo", "1"), policy.Annotation, "{keepSpec: true, maxFailed: {pods: 1, deadline: 1m, rollback: true}}")
 	hash := nextWithRecord(t, s).Plan.Revision.Hash

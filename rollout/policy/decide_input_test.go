@@ -154,6 +154,18 @@ func TestDecideBesideDeletedNode(t *testing.T) {
 	}
 }
 
+// A user's own window need not say when it opens.
+func TestUpdateNeverGetsZeroTime(t *testing.T) {
+	for _, attempt := range []*rollout.Attempt{nil, {Hashes: []string{"good"}}} {
+		in := afterCanary(rollout.Policy{Update: func(_ rollout.Progress, now time.Time) rollout.Pace {
+			assert.Equal(t, noon, now)
+			return rollout.Pace{Partition: rollout.AllNodes, Reason: rollout.OutsideWindow}
+		}})
+		in.Attempt = attempt
+		assert.Equal(t, []string{"wait b OutsideWindow"}, lines(rollout.Decide(in)))
+	}
+}
+
 func eligibleNode(name string, pod rollout.Pod) rollout.Node {
 	object := newNode(name, metav1.Time{}, map[string]string{"name": name})
 	return rollout.Node{Name: name, Object: object, Eligible: true, Pods: []rollout.Pod{pod}}
