@@ -11,6 +11,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/plantest"
@@ -216,4 +217,16 @@ func TestEqualFaults(t *testing.T) {
 	r, err := status.FromSnapshot(cluster(t, nodes(30, says("denied"))), status.Options{})
 	require.NoError(t, err)
 	assert.Contains(t, status.DescribeCauses(r, -1), "n0029)", "a negative limit lists all nodes")
+}
+
+// Only a DaemonSet of the group apps has kube-controller-manager as its controller.
+func TestIdleControllerOfOwner(t *testing.T) {
+	for group, want := range map[string]bool{"apps": true, "example.com": false} {
+		s := plantest.Snapshot(plantest.DaemonSet("demo/agent"), plantest.Node("a"))
+		s.Objects.DaemonSet.CreationTimestamp.Time = s.Now.Add(-time.Hour)
+		owner := schema.GroupVersionKind{Group: group, Version: "v1", Kind: "DaemonSet"}
+		r, err := status.FromSnapshot(s, status.Options{Plan: daemonset.Options{Owner: owner}})
+		require.NoError(t, err)
+		require.Equal(t, want, r.Problems[0].Cause == status.ControllerIdle, group)
+	}
 }
