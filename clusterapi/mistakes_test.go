@@ -152,6 +152,8 @@ func TestNotFoundOfAnotherObject(t *testing.T) {
 	for _, notFound := range []error{
 		apierrors.NewNotFound(corev1.Resource("nodes"), "node-00"),
 		apierrors.NewNotFound(corev1.Resource("pods"), ""),
+		apierrors.NewNotFound(corev1.Resource("pods"), agent.Name),
+		apierrors.NewGenericServerResponse(404, "GET", appsv1.Resource("daemonsets"), agent.Name, "", 0, true),
 		&apierrors.StatusError{ErrStatus: metav1.Status{Code: 404, Message: "no such cluster"}},
 		apierrors.NewGenericServerResponse(404, "GET", appsv1.Resource("daemonsets"), "", "", 0, true),
 		apierrors.NewGenericServerResponse(404, "GET", schema.GroupResource{}, "", "", 0, true),

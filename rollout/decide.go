@@ -71,10 +71,11 @@ type Wait struct {
 // of package rollout/policy need more than the health of the pods:
 //
 //   - Gate needs writes that a Result lacks. Use package daemonset for it.
-//   - Analysis needs an Attempt with the Rules of the policy. With an Attempt, each pod needs its Object.
+//   - Analysis needs an Attempt with the Rules of the policy and a stored Record, as package daemonset supplies it.
+//     With an Attempt, each pod needs its Object.
 //   - Approval, Bake and MaxFailed need the Object of the updated pods, and that of their nodes.
-//   - CanaryNodes, Waves, PerGroup, Skip and CountCordoned need the Object of each eligible node. Another node without an Object,
-//     such as a deleted one, does not stop the update. Without an Attempt, its own pod waits while it is available.
+//   - CanaryNodes, Waves, PerGroup, Skip and CountCordoned need the Object of each eligible node. Another node, such as a deleted
+//     one, can lack it. Without an Attempt, its own pod then waits while it is available. An unavailable pod uses the budget, as always.
 //   - Stages and MaxFailed count eligible nodes, so they need Node.Eligible.
 //
 // PrePull and InPlace have no effect: Decide deletes the outdated pod without a pull. Without an Attempt, CanaryPerLabel puts all

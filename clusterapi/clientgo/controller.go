@@ -51,7 +51,8 @@ type Config struct {
 	// workloads, and with Options.Scheduling or Options.Surge nothing.
 	Trim bool
 
-	// Driver configures the syncs. Its fields API, Incremental and Options.Owner must not be set. AllPodEvents is always true.
+	// Driver configures the syncs. Its fields API and Incremental must not be set, and its Options.Owner must not name a custom resource.
+	// AllPodEvents is always true.
 	Driver clusterapi.Config
 	// Steering makes the Controller steer the DaemonSets of Driver.Select, beside kube-controller-manager. If it is nil, the
 	// Controller takes the place of that DaemonSet controller.

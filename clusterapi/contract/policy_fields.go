@@ -66,8 +66,8 @@ func (s *suite) logMissingFields(kind string, want, observed object) {
 	missing, present := s.fieldsWithValue(want), s.fieldsWithValue(observed)
 	maps.DeleteFunc(missing, func(path string, _ bool) bool { return present[path] })
 	if len(missing) > 0 {
-		s.Logf("warning: Observe does not return these fields of %s, so a rollout policy can misjudge a release; keep them in the adapter and its store:\n%s",
-			kind, strings.Join(slices.Sorted(maps.Keys(missing)), "\n"))
+		s.Logf("warning: Observe does not return these fields of %s, so a rollout policy can misjudge a release; keep them in the adapter and its store: %s",
+			kind, strings.Join(slices.Sorted(maps.Keys(missing)), ", "))
 	}
 }
 

@@ -37,7 +37,8 @@ type Options struct {
 	// manager must contain. If it is nil, the controller reconciles DaemonSets.
 	Owner Owner
 
-	// Driver configures the syncs. Its fields API, Incremental and Options.Owner must not be set. AllPodEvents is always true. With
+	// Driver configures the syncs. Its fields API and Incremental must not be set, and its Options.Owner must not name a custom resource.
+	// AllPodEvents is always true. With
 	// Options.Scheduling or Options.Surge, the cache of the manager must contain all pods and nodes, with the fields that
 	// trim.ForScheduling keeps. With Options.CustomizePod, it must contain complete nodes.
 	Driver clusterapi.Config

@@ -223,10 +223,10 @@ func TestEqualFaults(t *testing.T) {
 func TestIdleControllerOfOwner(t *testing.T) {
 	for group, want := range map[string]bool{"apps": true, "example.com": false} {
 		s := plantest.Snapshot(plantest.DaemonSet("demo/agent"), plantest.Node("a"))
-		s.Objects.DaemonSet.CreationTimestamp.Time = s.Now.Add(-time.Hour)
+		stored(0, 0)(&s.Objects)
 		owner := schema.GroupVersionKind{Group: group, Version: "v1", Kind: "DaemonSet"}
 		r, err := status.FromSnapshot(s, status.Options{Plan: daemonset.Options{Owner: owner}})
 		require.NoError(t, err)
-		require.Equal(t, want, r.Problems[0].Cause == status.ControllerIdle, group)
+		require.Equal(t, want, r.Phase == status.Stalled, "%s: %s", group, r.Message)
 	}
 }

@@ -20,8 +20,8 @@ const (
 	Reconciling appsv1.DaemonSetConditionType = daemonset.Reconciling // the update is not complete; the reason is the phase
 	Stalled     appsv1.DaemonSetConditionType = daemonset.Stalled     // the user must correct something; the reason is the phase
 	// Steered is true while a program steers the DaemonSet. Its message names the program. Its reason is the last complete
-	// revision, or "None" if no update is complete yet. After a move to the controller, it is false with the reason "MovedToController".
-	// That waits until no gate in Go holds a node.
+	// revision, or "None" if no update is complete yet. After a move to the controller, it becomes false once no gate in Go holds a node.
+	// The reason is then "MovedToController", "NoPolicy" or "HandedBack".
 	Steered appsv1.DaemonSetConditionType = condition.Steered
 	// Recorded is true if the program that steers may write the record of the rollout. If it is false, its message says what
 	// the rollout can forget. After a hand-back, or a strategy other than OnDelete, it is false until the record is up to date again.

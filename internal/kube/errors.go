@@ -35,15 +35,16 @@ func NeverNotFound(err error) error {
 // is missing. An adapter need not name it.
 func IsAboutDaemonSet(notFound error, key types.NamespacedName) bool {
 	status := statusOf(notFound)
-	switch about := status.Details; {
+	about := status.Details
+	switch {
+	case strings.HasPrefix(status.Message, noSuchPath):
+		return false
 	case about == nil: // a proxy can send a status with its own message
 		return status.Message == ""
-	case about.Name != "":
-		return about.Name == key.Name || about.Name == key.String()
-	case slices.Contains([]string{"node", "pod", "controllerrevision"}, strings.TrimSuffix(strings.ToLower(about.Kind), "s")): // a list has failed
+	case slices.Contains([]string{"node", "pod", "controllerrevision"}, strings.TrimSuffix(strings.ToLower(about.Kind), "s")):
 		return false
 	}
-	return !strings.HasPrefix(status.Message, noSuchPath)
+	return about.Name == "" || about.Name == key.Name || about.Name == key.String()
 }
 
 // statusOf is empty unless the error has a status.
