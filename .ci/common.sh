@@ -29,6 +29,15 @@ fail() {
 	return 1
 }
 
+# unpack writes the files of a release into the folder $tmp/NAME.
+unpack() {
+	local commit
+	commit=$(grep "^$1 " $release_list | cut -d' ' -f2) || fail "unknown release \"$1\"; the releases are: ${releases[*]}"
+	git cat-file -e "$commit" || fail "this clone lacks the release $1; run git fetch --unshallow"
+	mkdir "$tmp/$1"
+	git archive "$commit" | tar -x -C "$tmp/$1"
+}
+
 # import_path prints the import path of a folder.
 import_path() {
 	printf '%s\n' "$project${1#.}"

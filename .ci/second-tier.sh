@@ -35,6 +35,11 @@ step_compatibility() {
 	DAEMONPLAN_SEEDS=more go_test_only TestCompareWithReleases -- ./examples/dsplan
 }
 
+# step_old-tests runs the tests of the last release. They are not recorded, because they must not count for present tests of the same name.
+step_old-tests() {
+	.ci/old-tests
+}
+
 # step_soak runs the race detector for longer on the Driver and the reader of dumps, and on the examples that use them.
 step_soak() {
 	use_race_detector
