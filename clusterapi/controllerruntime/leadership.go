@@ -18,7 +18,7 @@ const stopInterval = 100 * time.Millisecond
 // controllers have finished, and at once if it has lost the lease. The method GetCache makes this Runnable count as a cache.
 type leadership struct {
 	mgr       manager.Manager
-	caches    context.Context //nolint:containedctx // stands for the context of the caches, which does not exist before Start
+	caches    context.Context // stands for the context of the caches, which does not exist before Start
 	endCaches context.CancelFunc
 }
 
