@@ -216,7 +216,7 @@ linters:
       - path-except: ^examples/
         linters: [staticcheck]
         text: '^SA1019: .*/util/dump\.ForHash is deprecated'
-      # A judge shares no code with what it judges.
+      # Test helpers must not share this decision with the code that they check.
       - path: ^internal/testing/
         linters: [forbidigo]
         text: IsCustomOwner

@@ -39,6 +39,7 @@ func (o *Observation) snapshotWithLabels(nodeLabel, podLabel string) (snapshot d
 }
 
 // gateHoldsNode reports whether a gate in Go, which belongs to another program, has yet to release a node.
+// It takes a whole snapshot, so call it only while the condition Steered is about to end.
 func (a *applier) gateHoldsNode() (holds bool) {
 	defer a.hold(a.state)()
 	keys := labelKeys{node: steer.GateLabel(a.daemonSet)}

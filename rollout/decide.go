@@ -75,7 +75,7 @@ type Wait struct {
 //     With an Attempt, each pod needs its Object.
 //   - Approval, Bake and MaxFailed need the Object of the updated pods, and that of their nodes.
 //   - CanaryNodes, Waves, PerGroup, Skip and CountCordoned need the Object of each eligible node. Another node, such as a deleted
-//     one, can lack it. Without an Attempt, its own pod then waits while it is available. An unavailable pod uses the budget, as always.
+//     one, can lack it. Without an Attempt, such a node keeps an available outdated pod. An unavailable pod uses the budget, as always.
 //   - Stages and MaxFailed count eligible nodes, so they need Node.Eligible.
 //
 // PrePull and InPlace have no effect: Decide deletes the outdated pod without a pull. Without an Attempt, CanaryPerLabel puts all

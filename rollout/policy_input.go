@@ -10,7 +10,7 @@ func (in *Input) lacksInput(n *Node) bool {
 	case in.dropsRule():
 		return true
 	case rules.Notes.ReadsNodes && n.Object == nil:
-		return n.Eligible // otherwise the node can be deleted, and no caller can supply it
+		return n.Eligible // another node may no longer exist, and then no caller can supply it
 	case in.Attempt != nil:
 		return slices.ContainsFunc(n.Pods, func(p Pod) bool { return p.Object == nil })
 	case !n.Eligible: // its pods do not count for the progress
@@ -19,27 +19,24 @@ func (in *Input) lacksInput(n *Node) bool {
 	return slices.ContainsFunc(n.Pods, func(p Pod) bool { return rules.readsObjectOf(&p) && (p.Object == nil || n.Object == nil) })
 }
 
-// mayBeProtected reports whether only this node waits. It seems to be deleted, but the caller can have omitted the Object of a node that
-// the policy protects. An available pod uses no budget, so keeping it delays no other node.
+// mayBeProtected reports whether a node without an Object keeps its available outdated pod. The node seems to be deleted, but it can
+// also be one that the policy protects. An available pod uses no budget, so keeping it delays no other node.
 func (in *Input) mayBeProtected(n *Node) bool {
 	return in.Attempt == nil && in.Policy.Rules.Notes.ReadsNodes && n.Object == nil && pairOf(n.Pods).outdated.available()
 }
 
 // cannotDecide reports whether [Decide] would skip a safeguard, although no single node lacks input.
 func (in *Input) cannotDecide() bool {
-	switch rules := &in.Policy.Rules; {
-	case rules.Method.Gate != "": // a Result has no requests, so a delete would skip the gate
+	rules := &in.Policy.Rules
+	if rules.Method.Gate != "" { // a Result has no requests, so a delete would skip the gate
 		return true
-	case in.Attempt != nil, slices.ContainsFunc(in.Nodes, func(n Node) bool { return n.Eligible }):
-		return false
-
-	// The caller does not seem to set Node.Eligible.
-	case len(rules.Stages) > 0, rules.MaxFailed != nil: // they count eligible nodes
-		return true
-	case rules.Notes.ReadsNodes: // without objects, all nodes would seem to be deleted
-		return !slices.ContainsFunc(in.Nodes, func(n Node) bool { return n.Object != nil })
 	}
-	return false
+	if in.Attempt != nil || slices.ContainsFunc(in.Nodes, func(n Node) bool { return n.Eligible }) {
+		return false
+	}
+	// The caller does not seem to set Node.Eligible. If it sets no Object either, all nodes would look deleted.
+	countsNodes := len(rules.Stages) > 0 || rules.MaxFailed != nil
+	return countsNodes || rules.Notes.ReadsNodes && !slices.ContainsFunc(in.Nodes, func(n Node) bool { return n.Object != nil })
 }
 
 // dropsRule reports whether the policy has a safeguard that neither the Attempt nor a function of the policy applies.

@@ -60,7 +60,7 @@ func (in *Input) judge(n *Node, u *NodeUpdate, result *policyResult) Reason {
 		return IncompleteInput
 	}
 	if in.mayBeProtected(n) {
-		return IncompleteInput // in the terms, it would stop all nodes
+		return IncompleteInput // terms.Wait stays empty, because IncompleteInput there stops all nodes
 	}
 	if in.Policy.Node != nil && n.Object != nil {
 		result.terms = in.Policy.Node(n.Object, n.Pods, in.Now)

@@ -12,7 +12,7 @@ import (
 	"github.com/daemonplan/daemonplan/internal/policyfields"
 )
 
-// This file only logs. A release can read more fields than the one before it, and that must not fail a test that has passed.
+// A missing field only logs a warning. A release can read more fields than the one before it, and that must not fail a test that has passed.
 
 // checkPolicyFields logs each field that rollout policies read, and that Observe does not return.
 func (s *suite) checkPolicyFields(ds *appsv1.DaemonSet) {

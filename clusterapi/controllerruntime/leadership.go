@@ -9,44 +9,40 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 )
 
-// stopInterval is how often a sync asks during a shutdown whether the manager still waits for it.
-const stopInterval = 100 * time.Millisecond
+// probeInterval is the shortest time between two probes in a shutdown.
+const probeInterval = 25 * time.Millisecond
 
-// leadership is a Runnable that notices when the manager no longer keeps its lease for running syncs.
+// leadership is a Runnable that calls end as soon as the manager no longer keeps its lease for running syncs.
 //
 // The manager of controller-runtime v0.23.0 does not tell its controllers why they stop. However, it stops its caches after the
-// controllers have finished, and at once if it has lost the lease. The method GetCache makes this Runnable count as a cache.
+// controllers have finished, and at once if it has lost the lease. So this Runnable counts as a cache.
 type leadership struct {
-	mgr       manager.Manager
-	caches    context.Context // stands for the context of the caches, which does not exist before Start
-	endCaches context.CancelFunc
-}
+	idleCache
 
-func addLeadership(mgr manager.Manager) (leadership, error) {
-	l := leadership{mgr: mgr}
-	l.caches, l.endCaches = context.WithCancel(context.Background()) //nolint:forbidigo // the manager has no context yet
-	return l, mgr.Add(l)
+	end context.CancelFunc
 }
-
-// GetCache returns the cache of the manager.
-func (l leadership) GetCache() cache.Cache { return l.mgr.GetCache() }
 
 // Start implements manager.Runnable.
 func (l leadership) Start(ctx context.Context) error {
 	<-ctx.Done()
-	l.endCaches()
+	go l.endWithCaches(context.WithoutCancel(ctx))
 	return nil
 }
 
-// forSync returns a context that ends when the manager has stopped its caches. The caller cancels it after the sync.
-func (l leadership) forSync(ctx context.Context) (context.Context, context.CancelFunc) {
-	leading, end := context.WithCancel(context.WithoutCancel(ctx))
-	stop := context.AfterFunc(l.caches, func() {
-		defer end()
-		// The context of the caches also ends with Options.BaseContext, while the manager still waits for its controllers.
-		// It then accepts another cache, which returns at once.
-		refusesCaches := func(context.Context) (bool, error) { return l.mgr.Add(l) != nil, nil }
-		_ = wait.PollUntilContextCancel(leading, stopInterval, true, refusesCaches) // an error means that the sync has ended
-	})
-	return leading, func() { stop(); end() }
+// endWithCaches waits until the manager stops its caches. Their context does not show that, because it also ends with
+// Options.BaseContext. Manager.Add does: it refuses another cache only from then on.
+func (l leadership) endWithCaches(ctx context.Context) {
+	defer l.end()
+	probe := func(context.Context) (bool, error) { return l.mgr.Add(l.idleCache) != nil, nil }
+	// Simultaneous probes of several controllers could block a manager that is stopping. After a minute, no call runs any more.
+	_ = wait.PollUntilContextTimeout(ctx, wait.Jitter(probeInterval, 1), time.Minute, false, probe)
 }
+
+// idleCache is a Runnable that does nothing. The method GetCache makes the manager count it as a cache.
+type idleCache struct{ mgr manager.Manager }
+
+// GetCache returns the cache of the manager.
+func (c idleCache) GetCache() cache.Cache { return c.mgr.GetCache() }
+
+// Start implements manager.Runnable.
+func (idleCache) Start(context.Context) error { return nil }

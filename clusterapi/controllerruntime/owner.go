@@ -91,7 +91,8 @@ func convert(owner Owner) *appsv1.DaemonSet {
 	return &ds
 }
 
-// sameVersion reports whether both describe the same version of one object.
+// sameVersion reports whether both describe the same version of one object. The name and UID are not enough to tell a copy:
+// a method that sets only these relies on the annotations of the resource, and would lose its policy.
 func sameVersion(a, b *metav1.ObjectMeta) bool {
 	return a.Namespace == b.Namespace && a.Name == b.Name && a.UID == b.UID && a.ResourceVersion == b.ResourceVersion && a.Generation == b.Generation
 }

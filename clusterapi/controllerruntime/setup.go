@@ -106,8 +106,8 @@ func SetupWithManager(mgr manager.Manager, options Options) (*clusterapi.Driver,
 }
 
 func (o *Options) addController(mgr manager.Manager, api *API, mapper *clusterapi.EventMapper, syncer clusterapi.Syncer) error {
-	leader, err := addLeadership(mgr)
-	if err != nil {
+	leading, end := context.WithCancel(context.Background()) //nolint:forbidigo // the manager has no context yet
+	if err := mgr.Add(leadership{idleCache{mgr}, end}); err != nil {
 		return err
 	}
 	return builder.ControllerManagedBy(mgr).
@@ -117,7 +117,7 @@ func (o *Options) addController(mgr manager.Manager, api *API, mapper *clusterap
 		Watches(&corev1.Pod{}, eventHandler(mapper.Pod)).
 		Watches(&appsv1.ControllerRevision{}, eventHandler(mapper.Revision)).
 		Watches(&corev1.Node{}, eventHandler(mapper.Node)).
-		Complete(reconciler(leader, syncer))
+		Complete(reconciler(leading, syncer))
 }
 
 // configureSyncer returns the function that turns the Driver into the Syncer of the work queue.
@@ -143,11 +143,9 @@ func (a *API) daemonSetChanged(mapper *clusterapi.EventMapper) func(prev, cur *a
 	}
 }
 
-// reconciler returns a Reconciler that runs one sync for each request. Its calls are canceled when the leadership ends.
-func reconciler(leader leadership, syncer clusterapi.Syncer) reconcile.Reconciler {
+// reconciler returns a Reconciler that runs one sync for each request. Its calls are canceled when leading is done.
+func reconciler(leading context.Context, syncer clusterapi.Syncer) reconcile.Reconciler {
 	return reconcile.Func(func(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
-		leading, cancel := leader.forSync(ctx)
-		defer cancel()
 		result, err := syncer.Sync(cutoff.With(ctx, leading), request.NamespacedName)
 		if err != nil {
 			return reconcile.Result{}, err // the rate limiter decides when to retry

@@ -32,7 +32,7 @@ func NeverNotFound(err error) error {
 }
 
 // IsAboutDaemonSet reports whether a NotFound error from reading the objects of a plan says that the DaemonSet, or the custom resource,
-// is missing. An adapter need not name it.
+// is missing. An error without a name counts, unless it is about nodes, pods or revisions, or can come from a proxy.
 func IsAboutDaemonSet(notFound error, key types.NamespacedName) bool {
 	status := statusOf(notFound)
 	about := status.Details

@@ -6,6 +6,21 @@
 #
 # A corrected result also belongs in the changelog.
 
+- why: Decide no longer waits with PrePull, InPlace or CanaryPerLabel.
+  release: "41e9b5d4"
+  tests:
+    - rollout/policy TestDecideWithIncompleteInput
+
+- why: An annotation that the method DaemonSet drops from a copy of the ObjectMeta does not apply.
+  release: "41e9b5d4"
+  tests:
+    - clusterapi/controllerruntime TestIdentityComesFromTheResource/replaced
+
+- why: A NotFound error without a resource and a name is that of a filtered cache, and is not retried.
+  release: "41e9b5d4"
+  tests:
+    - clusterapi TestNotFoundOfAnotherObject
+
 - why: StatusDelay no longer delays a status if kubectl rollout status would report a false success without it.
   release: "13fe684e"
   tests:
@@ -103,6 +118,10 @@
   tests:
     - rollout/internal/scenarios TestStories/attempt_choice.txt/line-356
     - rollout/internal/scenarios TestStories/attempt_observe.txt/line-1
+
+- why: A node that had no pod before the release counts as sick, so its crash rejects no release.
+  release: "13fe684e"
+  tests:
     - rollout/internal/scenarios TestStories/attempt_stage.txt/line-148
 
 - why: The same pods change, but the plan writes the record at other times, or has another timer.

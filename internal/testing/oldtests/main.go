@@ -8,7 +8,6 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -68,8 +67,8 @@ func testFolders(folders []string) (map[string]string, error) {
 	running.Wait()
 	failed := map[string]string{}
 	for i, folder := range folders {
-		for _, name := range slices.Sorted(maps.Keys(results[i])) {
-			failed[folder+" "+name] = results[i][name]
+		for name, output := range results[i] {
+			failed[folder+" "+name] = output
 		}
 	}
 	return failed, errors.Join(errs...)

@@ -21,7 +21,7 @@ const unrelated = `^TestReference$|^TestImporterVersions$`
 const maxRuns = 10
 
 // testFolder returns the output of each test that fails, and of each test file that does not compile.
-// After a compile error, a panic or a time-out, it starts again without the cause, so that the other tests still run.
+// After a compile error, a panic or a time-out, it starts again without the files and tests that have failed, so that the other tests still run.
 func testFolder(folder string) (map[string]string, error) {
 	failed, skip := map[string]string{}, []string{unrelated}
 	var r run

@@ -44,11 +44,11 @@ func testsInternals(file, source string) bool {
 
 // wrapAssertions passes each assertion that can compare text through package prose. All lines keep their numbers.
 func wrapAssertions(source string) string {
-	const assertions = `\.(?:(Equal|EqualError|ErrorContains)|(?:Not)?(Contains|Regexp))`
+	const assertions = `\.(Equal|EqualError|ErrorContains|Contains|Regexp)`
 	wrapped := source
 	for _, call := range [][2]string{
-		{`assert` + assertions, "Assert($1, oldprose.$2$3)"},
-		{`require` + assertions, "Require($1, oldprose.$2$3)"},
+		{`assert` + assertions, "Assert($1, oldprose.$2)"},
+		{`require` + assertions, "Require($1, oldprose.$2)"},
 		{`(?:go)?cmp\.Diff`, "Diff($1)"},
 		{`plantest\.GoldenText`, "GoldenText($1)"},
 	} {

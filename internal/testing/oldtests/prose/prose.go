@@ -57,7 +57,7 @@ func sameLine(want, got string) bool {
 // searchesProse reports whether a test that searches a text for a part depends on our wording.
 func (p Package) searchesProse(text, part string) bool {
 	if p.writesAnswers() {
-		return phrase.MatchString(text)
+		return phrase.MatchString(text) && strings.Contains(part, " ") // a single word can be a state, a reason or a name
 	}
 	return sentence.MatchString(text) && phrase.MatchString(part)
 }
