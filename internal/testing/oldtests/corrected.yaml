@@ -151,7 +151,9 @@
     - daemonset/simulate TestPlannerFollowsRecord
     - daemonset/status TestPhaseOfEachWait
 
-- why: The first line of the report has other words.
+- why: These texts have other words.
   release: "13fe684e"
   tests:
     - daemonset/simulate TestFirstLineOfReport
+    - daemonset/simulate TestRandomRejections
+    - daemonset/status TestComparison/port_of_the_old_pod
