@@ -47,6 +47,7 @@ func (s *suite) podLike(sample *corev1.Pod, owner *appsv1.DaemonSet, node *corev
 	sample.Spec.NodeName, sample.Spec.TerminationGracePeriodSeconds = node.Name, pod.Spec.TerminationGracePeriodSeconds
 	pod.Annotations, pod.Spec = sample.Annotations, sample.Spec
 	pod = create(s, pod)
+	sample.Status.QOSClass = pod.Status.QOSClass // only the server sets it
 	pod.Status = sample.Status
 	s.UpdateStatus(s.T, pod.DeepCopy())
 	s.deleteBoundPod(pod)

@@ -34,7 +34,8 @@ func (l leadership) Start(ctx context.Context) error {
 func (l leadership) endWithCaches(ctx context.Context) {
 	defer l.end()
 	probe := func(context.Context) (bool, error) { return l.mgr.Add(l.idleCache) != nil, nil }
-	// Simultaneous probes of several controllers could block a manager that is stopping. After a minute, no call runs any more.
+	// The jitter keeps several controllers apart, because simultaneous probes could block a manager that is stopping.
+	// After a minute, no call runs any more.
 	_ = wait.PollUntilContextTimeout(ctx, wait.Jitter(probeInterval, 1), time.Minute, false, probe)
 }
 

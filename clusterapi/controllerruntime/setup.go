@@ -38,9 +38,8 @@ type Options struct {
 	Owner Owner
 
 	// Driver configures the syncs. Its fields API and Incremental must not be set, and its Options.Owner must not name a custom resource.
-	// AllPodEvents is always true. With
-	// Options.Scheduling or Options.Surge, the cache of the manager must contain all pods and nodes, with the fields that
-	// trim.ForScheduling keeps. With Options.CustomizePod, it must contain complete nodes.
+	// AllPodEvents is always true. With Options.Scheduling or Options.Surge, the cache of the manager must contain all pods and nodes,
+	// with the fields that trim.ForScheduling keeps. With Options.CustomizePod, it must contain complete nodes.
 	Driver clusterapi.Config
 
 	// Steering makes the controller steer the DaemonSets of Driver.Select, beside kube-controller-manager. If it is nil, the
