@@ -18,7 +18,7 @@ func (c *cluster) planUnwatched(plan *Plan) {
 	switch ds := c.ds.obj; {
 	case c.lastRecorded == nil:
 		return
-	case condition.IsTrue(ds, condition.Steered), condition.Of(ds, RolledOut).Reason == condition.HandedBack:
+	case condition.IsTrue(ds, condition.Steered) && condition.WasLastSteered(ds), condition.Of(ds, RolledOut).Reason == condition.HandedBack:
 		return
 	case len(plan.Creates)+len(plan.Deletes)+len(plan.Revisions) > 0: // a failed write of a record would stop these
 		return

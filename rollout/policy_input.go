@@ -22,7 +22,8 @@ func (in *Input) lacksInput(n *Node) bool {
 // mayBeProtected reports whether a node without an Object keeps its available outdated pod. The node seems to be deleted, but it can
 // also be one that the policy protects. An available pod uses no budget, so keeping it delays no other node.
 func (in *Input) mayBeProtected(n *Node) bool {
-	return in.Attempt == nil && in.Policy.Rules.Notes.ReadsNodes && n.Object == nil && pairOf(n.Pods).outdated.available()
+	isUnknown := n.Object == nil && in.Attempt == nil // an Attempt knows that the node was removed
+	return isUnknown && in.Policy.Rules.Notes.ReadsNodes && pairOf(n.Pods).outdated.available()
 }
 
 // cannotDecide reports whether [Decide] would skip a safeguard, although no single node lacks input.

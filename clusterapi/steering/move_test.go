@@ -12,6 +12,7 @@ import (
 
 	"github.com/daemonplan/daemonplan/clusterapi"
 	"github.com/daemonplan/daemonplan/clusterapi/fake"
+	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/plantest"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
 	"github.com/daemonplan/daemonplan/rollout"
@@ -138,6 +139,20 @@ func TestRejectionStaysWhileGateHoldsNode(t *testing.T) {
 	w.edit(annotate(rollout.OrderAnnotation, "1 reject "+must(steer.Preview(w.snapshot(), steer.ProgramOptions())).Revision.Hash))
 	w.edit(removePolicy)
 	assert.Equal(t, "Rejected v1* v1 v1", w.state())
+}
+
+// Otherwise a later rollback would return to the release before the urgent fix.
+func TestRemovedPolicyIsRecordedWhileGateHoldsNode(t *testing.T) {
+	w := beforeMove(t)
+	w.labelNode("n0", steer.GateLabel(w.daemonSet()))
+	w.edit(rollingUpdate)
+	w.edit(removePolicy)
+	w.run(5 * time.Minute)
+	var records string
+	for _, revision := range w.snapshot().Objects.Revisions {
+		records += revision.Annotations[daemonset.RecordAnnotation]
+	}
+	assert.Contains(t, records, `"unwatched":true`)
 }
 
 // labelNode replaces the labels of a node by that of a gate.

@@ -69,7 +69,10 @@ func (s *simulation) countsAsUpdated(p *pod, health rollout.Health) bool {
 
 // failedBeforeRetry reports whether a retry replaces the pod, so that it no longer counts against the revision. The attempt can be nil.
 func (a *attempt) failedBeforeRetry(pod *corev1.Pod, health rollout.Health) bool {
-	if a == nil || a.Record.RetriedAt.IsZero() || rollout.UpdatedAt(pod).IsZero() || !rollout.UpdatedAt(pod).Before(a.Record.RetriedAt) {
+	if a == nil || a.Record.RetriedAt.IsZero() {
+		return false
+	}
+	if updated := rollout.UpdatedAt(pod); updated.IsZero() || !updated.Before(a.Record.RetriedAt) {
 		return false
 	}
 	wasBlamed := a.Record.Undone == "" && slices.Contains(a.Record.UndoneOn, pod.Spec.NodeName)

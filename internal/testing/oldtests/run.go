@@ -81,7 +81,10 @@ func (r run) count(action string) (n int) {
 
 // complete reports whether all tests have run. A test binary prints the line FAIL only after its last test.
 func (r run) complete() bool {
-	return r.action[""] == "pass" || r.action[""] == "skip" || r.count("fail") > 0 && strings.Contains("\n"+r.output[""], "\nFAIL\n")
+	if r.action[""] == "pass" || r.action[""] == "skip" {
+		return true
+	}
+	return r.count("fail") > 0 && strings.Contains("\n"+r.output[""], "\nFAIL\n")
 }
 
 // failures returns the tests that have failed or did not end. It leaves out those that fail only through a subtest, and reworded examples.
