@@ -120,11 +120,11 @@ func TestSteeringEndsWithTheLastGateLabel(t *testing.T) {
 	for name, changePolicy := range map[string]func(*appsv1.DaemonSet){"policy": func(*appsv1.DaemonSet) {}, "no policy": removePolicy} {
 		t.Run(name, func(t *testing.T) {
 			w := beforeMove(t)
-			w.labelNode("n0", steer.GateLabel(w.daemonSet()))
+			w.labelFirstNode(steer.GateLabel(w.daemonSet()))
 			w.edit(func(ds *appsv1.DaemonSet) { rollingUpdate(ds); changePolicy(ds) })
 			w.run(5 * time.Minute)
 			require.Equal(t, "True False", w.steeringConditions())
-			w.labelNode("n0", steer.GateLabel(plantest.DaemonSet("ops/other")))
+			w.labelFirstNode(steer.GateLabel(plantest.DaemonSet("ops/other")))
 			w.run(2 * time.Minute)
 			assert.Equal(t, "False False", w.steeringConditions())
 			w.requireIdle()
@@ -134,7 +134,7 @@ func TestSteeringEndsWithTheLastGateLabel(t *testing.T) {
 
 func TestRejectionStaysWhileGateHoldsNode(t *testing.T) {
 	w := beforeMove(t)
-	w.labelNode("n0", steer.GateLabel(w.daemonSet()))
+	w.labelFirstNode(steer.GateLabel(w.daemonSet()))
 	w.edit(rollingUpdate)
 	w.edit(annotate(rollout.OrderAnnotation, "1 reject "+must(steer.Preview(w.snapshot(), steer.ProgramOptions())).Revision.Hash))
 	w.edit(removePolicy)
@@ -144,7 +144,7 @@ func TestRejectionStaysWhileGateHoldsNode(t *testing.T) {
 // Otherwise a later rollback would return to the release before the urgent fix.
 func TestRemovedPolicyIsRecordedWhileGateHoldsNode(t *testing.T) {
 	w := beforeMove(t)
-	w.labelNode("n0", steer.GateLabel(w.daemonSet()))
+	w.labelFirstNode(steer.GateLabel(w.daemonSet()))
 	w.edit(rollingUpdate)
 	w.edit(removePolicy)
 	w.run(5 * time.Minute)
@@ -155,7 +155,7 @@ func TestRemovedPolicyIsRecordedWhileGateHoldsNode(t *testing.T) {
 	assert.Contains(t, records, `"unwatched":true`)
 }
 
-// labelNode replaces the labels of a node by that of a gate.
-func (w *world) labelNode(name, gateLabel string) {
-	must(fake.Edit(w.cluster, types.NamespacedName{Name: name}, func(n *corev1.Node) { n.Labels = map[string]string{gateLabel: rollout.GateWorking} }))
+// labelFirstNode replaces the labels of the node by that of a gate.
+func (w *world) labelFirstNode(gateLabel string) {
+	must(fake.Edit(w.cluster, types.NamespacedName{Name: "n0"}, func(n *corev1.Node) { n.Labels = map[string]string{gateLabel: rollout.GateWorking} }))
 }
