@@ -123,6 +123,7 @@ type merits struct {
 	isNew             bool
 	started           bool
 	failedBefore      bool
+	mayRecover        bool
 	stablePodNotReady bool  // although the node is ready
 	restarts          int32 // of the outdated pod
 }
@@ -135,6 +136,7 @@ func (s *weighed) merits() merits {
 	if s.outdated == nil {
 		return m
 	}
+	m.mayRecover = s.mayRecover()
 	m.stablePodNotReady = s.works() && !s.outdated.ready() && s.hasStableHash(s.outdated)
 	if !s.sick { // among sick nodes, few restarts are no good sign, because a pod that never started has none
 		m.restarts = restartsOf(s.outdated.Object)

@@ -79,7 +79,7 @@ func (s *weighed) isExempt() bool {
 	case s.evidence == stillSick:
 		return s.toleratesSickness()
 	}
-	return s.evidence == toleratedFailure
+	return s.evidence.isExcuse()
 }
 
 // whySkipped returns why the update leaves out a node that it has not reached; usually empty.
@@ -191,7 +191,7 @@ func (s *weighed) whyLeftOut() Reason {
 
 func (s *weighed) whyNeedsHelp() Reason {
 	switch {
-	case s.isOverdue():
+	case s.isOverdue() && !s.failsAfterUpdate():
 		return s.overdue
 	case s.why != "":
 		return s.why

@@ -6,19 +6,22 @@ import (
 	"github.com/daemonplan/daemonplan/internal/kube"
 )
 
-// A pod that an earlier attempt has broken does not make the update Stalled, and a bake or an approval can take days. Such a pod
-// therefore gets the fix before its stage. It waits at first, because the fix can do worse, such as take its node down.
+// A broken old pod has nothing to lose, and a bake or an approval can take days. Such a pod therefore gets the fix before its stage,
+// whatever has broken it. It waits at first, because the fix can do worse, such as take its node down.
 
-// hasWaitedForFix reports whether the attempt is two deadlines old. With a short bake, the stage has passed by then.
-func (s *observed) hasWaitedForFix() bool {
+// fixDue returns from when the broken pod of the node can get the fix: when the attempt is two deadlines old. With a short bake,
+// the stage has passed by then. The time is zero if the node must wait for its stage.
+func (s *observed) fixDue() time.Time {
 	started := s.attempt.Record.Started
-	if s.attempt.Rules.MaxFailed == nil || started.IsZero() {
-		return false
+	if !s.oldBroken || s.attempt.Rules.MaxFailed == nil || started.IsZero() {
+		return time.Time{}
 	}
-	return !s.isWithinDeadline(started.Add(s.deadline()))
+	return started.Add(s.deadline()).Add(s.deadline())
 }
 
-// provesFix reports whether the updated pod has baked, or has been ready for a deadline when the damaged nodes have waited.
+func (s *observed) hasWaitedForFix() bool { return !s.fixDue().IsZero() && s.hasCome(s.fixDue()) }
+
+// provesFix reports whether the updated pod has baked, or has been ready for a deadline when the broken pods have waited.
 func (s *weighed) provesFix() bool {
 	r := &s.attempt.Record
 	switch {
@@ -40,12 +43,12 @@ func (s *weighed) provesFix() bool {
 	return !s.isWithinDeadline(ready) // a pause, a closed window or an outage has delayed the canary
 }
 
-// canRepairDamage reports whether one more damaged node can get the fix. The reason is that of the nodes that wait for the stage.
+// canRepairDamage reports whether one more broken pod can get the fix. The reason is that of the nodes that wait for the stage.
 func (t *Totals) canRepairDamage(wait Reason) bool {
 	switch {
 	case wait != CanaryIncomplete && wait != LowerRanksFirst: // the update has stopped, for example with CanariesLost
 		return false
-	case !t.isIdle(): // the last repair has yet to work
+	case t.selected > 0, t.nodes.count(disruptedNodes) > t.nodes.count(disruptedSickNodes): // the last repair has yet to work
 		return false
 	case t.nodes.againstRelease() > 0: // also below Rules.MaxFailed, and between two crashes
 		return false
@@ -55,11 +58,12 @@ func (t *Totals) canRepairDamage(wait Reason) bool {
 
 // endOfWait returns until when the node waits for a stage that only bakes. Zero means that the time is unknown.
 func (u *NodeUpdate) endOfWait(bakedAt time.Time) time.Time {
-	switch {
-	case u.Limit == limitDamaged: // it depends on the canary, and on the repairs before this one
+	switch u.Limit {
+	case limitDamaged: // it depends on the canary, and on the repairs before this one
 		return time.Time{}
-	case u.result().isIn(damagedNodes): // hasWaitedForFix has set this timer
-		return kube.Earlier(bakedAt, u.Recheck())
+	case LimitEarly:
+		return kube.Earlier(bakedAt, u.result().fixDue)
+	default:
+		return bakedAt
 	}
-	return bakedAt
 }

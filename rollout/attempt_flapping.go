@@ -54,15 +54,21 @@ func (a *advance) unsteadyPodsBlockUpdate() bool {
 		return false
 	}
 	a.Select(a.in) // the plan selects again with the final record, before it takes a step
-	return a.selected == 0 && slices.Contains([]Reason{BudgetExhausted, TooManyUnavailable, GroupLimitReached}, a.firstWait())
+	waits := []Reason{BudgetExhausted, TooManyUnavailable, GroupLimitReached}
+	if a.pace.Reason != CauseUnclear { // each of their failures begins a wait for a survivor
+		waits = append(waits, CauseUnclear)
+	}
+	return a.selected == 0 && slices.Contains(waits, a.firstWait())
 }
 
 // unsteadyEntry lists a node whose pod has become ready again. While unsteady pods block the update, each of them joins, and none leaves.
 func (s *weighed) unsteadyEntry() entry {
 	switch since, listed := s.firstFlap(); {
+	case listed && (s.mayBeginOutage() || s.failsAfterUpdate()):
+		return stays
 	case listed:
 		return s.listedUnsteadyEntry(since)
-	case s.becameReadyAgain():
+	case s.becameReadyAgain(), s.mayBeginOutage(), s.crashesAfterUpdate():
 		return joins
 	case s.hasUnsteadyPod():
 		return mayJoin
@@ -154,6 +160,12 @@ func (s *observed) firstFlap() (time.Time, bool) {
 	default:
 		return since, true
 	}
+}
+
+// failsSince returns when the newest pod began to fail. If it is ready between its crashes, only Record.Unsteady shows that.
+func (s *observed) failsSince() time.Time {
+	noted, _ := s.firstFlap()
+	return kube.Earlier(noted, ReadyChanged(s.newestPod().Object))
 }
 
 // watchedDeadlines is the age, in deadlines, until which a pod of a trusted revision is watched for flapping. A restart long

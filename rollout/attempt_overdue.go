@@ -30,6 +30,14 @@ func (s *observed) keepsCurrentPod() bool { return s.worksWithNewPod() && s.hasP
 // isOverdue reports whether the update waits for an overdue node.
 func (s *weighed) isOverdue() bool { return s.overdue != "" && !s.evidence.isExcuse() }
 
+// stallsUpdate reports whether the node makes the phase ProgressDeadlineExceeded.
+func (s *weighed) stallsUpdate() bool {
+	if s.evidence == failedPod && s.staysBrokenAfterUpdate() {
+		return true
+	}
+	return s.isOverdue() || s.outlastsOutage()
+}
+
 // hangs reports whether the node gets no new pod, because its only pods do not terminate.
 func (s *observed) hangs() bool {
 	return s.newestPod() == nil && slices.ContainsFunc(s.Pods, s.terminatesTooLong)

@@ -54,7 +54,7 @@ func (t *Totals) allowLast(a *Attempt, q *quotas) (repeatedPulls int) {
 	}
 	for _, b := range t.buckets {
 		t.allowRiskyRepairs(a, q, b)
-		t.allow(b, LimitReached, t.rankQuota(q, b), &q.ordinary, q.afterReached.group(b.group), &q.afterReached.all)
+		t.allow(b, LimitReached, t.rankQuota(q, b), &q.ordinary, &q.working, q.afterReached.group(b.group), &q.afterReached.all)
 	}
 	t.allowOutOfTurn(a, q)
 	retries := quota{math.MaxInt, t.pace.Reason}

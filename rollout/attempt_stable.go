@@ -45,9 +45,22 @@ func (a *advance) hasDoneHarm() bool {
 	return hasBrokenANode && a.nodes.manyExcused()
 }
 
-// trialPhase returns what the revision needs besides working pods; empty if it needs nothing. New nodes get the new template at once,
-// so the pods alone would let a revision pass a stage, a pause or a partition when the old nodes leave.
+// trialPhase returns what the revision needs besides working pods; empty if it needs nothing.
 func (t *Totals) trialPhase(a *Attempt) Phase {
+	if t.onlyLacksSurvivor(a) {
+		return Updating
+	}
+	return t.policyTrialPhase(a)
+}
+
+// onlyLacksSurvivor reports whether the revision needs nothing from its policy, but a setback has yet to be outlived.
+func (t *Totals) onlyLacksSurvivor(a *Attempt) bool {
+	return t.survival.applies() && t.policyTrialPhase(a) == ""
+}
+
+// policyTrialPhase returns what the revision still needs from its policy. New nodes get the new template at once,
+// so the pods alone would let a revision pass a stage, a pause or a partition when the old nodes leave.
+func (t *Totals) policyTrialPhase(a *Attempt) Phase {
 	switch pace := &t.pace; {
 	case !a.canGoBack(): // a first install has no old revision to keep, and an undo needs no trial
 		return ""

@@ -56,7 +56,7 @@ func (s *weighed) limitRequested(u *NodeUpdate) {
 // limitBeforeTurn makes a node wait for the open stage; Totals.whyBeforeTurn gives the reason. Only a broken pod can go earlier.
 func (s *weighed) limitBeforeTurn() Limit {
 	switch {
-	case !s.oldBroken, s.Missing:
+	case !s.oldBroken, s.Missing, s.mayBeginOutage():
 		return LimitTurn
 	case s.unreachable(): // the delete would not finish
 		return LimitTurn
@@ -66,7 +66,7 @@ func (s *weighed) limitBeforeTurn() Limit {
 		return LimitTurn
 	case s.held: // its gate waits for a working pod, and no other node may get a request
 		return LimitPolicy
-	case s.isDamaged() && s.hasWaitedForFix():
+	case s.hasWaitedForFix():
 		return limitDamaged
 	}
 	return LimitEarly
@@ -74,7 +74,7 @@ func (s *weighed) limitBeforeTurn() Limit {
 
 func (s *weighed) limitInTurn(u *NodeUpdate) {
 	switch {
-	case s.waitsForHealing():
+	case s.waitsForHealing(), s.mayBeginOutage():
 		u.wait(Sick)
 	case s.waitsForNextPull():
 		u.wait(PullFailed)

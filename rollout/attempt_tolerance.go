@@ -1,6 +1,8 @@
 package rollout
 
 import (
+	"slices"
+
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/daemonplan/daemonplan/internal/kube"
@@ -71,9 +73,62 @@ func (s *observed) wasWorkingNode() bool {
 	return wasReady && !s.joinedInAttempt()
 }
 
-// canTolerate reports whether Record.Tolerated can take all tolerable nodes. It takes all or none, because more failures than
+// canTolerate reports whether Record.Tolerated can take all tolerable nodes.
+func (a *advance) canTolerate() bool { return a.fitTolerance() && a.survivorsExcuse() }
+
+// needsSurvivor reports whether a tolerable node can be left out only if the template has done better on another one.
+func (s *weighed) needsSurvivor() bool {
+	switch {
+	case !s.attempt.canGoBack() && !s.attempt.Record.Undoing: // no further node can lose its pod
+		return false
+	case s.updated == nil, s.isReplaceable(): // the failure says nothing about the template
+		return false
+	}
+	return s.hasTurn && s.exists() && !s.joinedInAttempt() // any other node can get the template before the canary does
+}
+
+// survivorsExcuse reports whether other pods have outlived the tolerable failures, or the update can wait for that.
+func (a *advance) survivorsExcuse() bool {
+	switch {
+	case a.nodes.count(failuresNeedingSurvivor) == 0:
+		return true
+	case a.nodes.count(survivors) == 0: // as with a missing image; a try on the next node would exceed the budget
+		return false
+	}
+	failures := a.with(func(n *answers) bool { return n.isIn(failuresNeedingSurvivor) })
+	return !slices.ContainsFunc(failures, a.isTooRiskyToWait)
+}
+
+// isTooRiskyToWait reports whether a failure counts at once, because a rollback can still save the younger pods.
+func (a *advance) isTooRiskyToWait(n *policyResult) bool {
+	age, mature := n.lifetime.failedAt, a.attempt.Rules.matureAge()
+	if !isOlder(a.in.Now.Add(-min(age, mature)), a.lifetimes.oldestStart()) { // a survivor has reached that age, or is mature
+		return false
+	}
+	// No rollback brings back the nodes that are lost during a wait. After a long bake, a wait would take as long again.
+	return n.why == NodeLost || age > mature
+}
+
+// isStarting reports whether the update has started on a working node, whose new pod has had no problem so far.
+func (s *weighed) isStarting() bool {
+	if s.part != reachedPart || s.evidence != noResult || s.joinedInStage() {
+		return false
+	}
+	return s.updated == nil || restartsOf(s.updated.Object) == 0 && !waitsWithError(s.updated.Object)
+}
+
+// waitsForFirstSurvivor reports whether all failures are tolerated if one of the starting pods works. A bad node can fail sooner
+// than a good one pulls its image. The failed nodes use the budget meanwhile.
+func (a *advance) waitsForFirstSurvivor() bool {
+	if a.nodes.count(survivors) > 0 || a.nodes.count(startingNodes) == 0 {
+		return false
+	}
+	return a.nodes.count(tolerableNodes) >= a.nodes.againstRelease() && a.fitTolerance()
+}
+
+// fitTolerance reports whether Rules.Tolerate has room for all tolerable nodes. It takes all or none, because more failures than
 // the tolerance point at the release, and then each of them must count.
-func (a *advance) canTolerate() bool {
+func (a *advance) fitTolerance() bool {
 	added := a.nodes.count(tolerableNodes)
 	total := len(a.next.Tolerated) + added
 	switch {
@@ -136,7 +191,7 @@ func (a *advance) roundsUp() bool {
 // isExcusedFailure reports whether the update does not work on a sick or tolerated node. The entry is that for Record.Tolerated.
 func (s *weighed) isExcusedFailure(tolerated entry) bool {
 	switch {
-	case s.evidence == stillSick: // nobody can repair a removed node
+	case s.evidence == stillSick, s.evidence == brokenAfterUpdate: // nobody can repair a removed node
 		return s.exists()
 	case s.isDown() && s.isUntouched(): // this says nothing about the daemon
 		return false

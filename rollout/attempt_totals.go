@@ -17,10 +17,12 @@ type attemptTotals struct {
 	withoutPod        names
 	baking            map[time.Time]int // how many members have baked at which time
 	bakedAt           time.Time         // the last of these times, after Select
+	lifetimes         lifetimes
 }
 
 func (t *attemptTotals) countAnswers(p *policyResult, by int) {
 	t.nodes.add(&p.answers, by)
+	t.lifetimes.count(p, by)
 	if p.pool != 0 {
 		t.addToPool(p, by)
 	}

@@ -11,7 +11,8 @@ import (
 // trustedRevisionFails reports whether Rules.MaxFailed stops a revision that is not on trial. Removed nodes do not count, because
 // an autoscaler removes those that the undone release has taken down, and the undo must then continue.
 func (t *Totals) trustedRevisionFails(a *Attempt) bool {
-	return !a.onTrial() && a.Rules.MaxFailed != nil && t.nodes.againstRelease() >= a.Rules.MaxFailed.Pods
+	failed := t.nodes.againstRelease() + t.nodes.byEvidence[brokenAfterUpdate]
+	return !a.onTrial() && a.Rules.MaxFailed != nil && failed >= a.Rules.MaxFailed.Pods
 }
 
 // testsUndo reports whether the node can still show that the running undo fails.

@@ -60,7 +60,7 @@ const (
 	limitPull // the node is tolerated and only gets another pull pod, so it waits only while the update is stopped
 
 	limitRiskyRepair // as LimitRepair, but the outdated pod can recover, so it needs the budget until the undo works on a node
-	limitDamaged     // as LimitEarly, but an earlier attempt has broken the pod, which has waited long enough; see attempt_fix.go
+	limitDamaged     // as LimitEarly, but the broken pod has waited long enough; see attempt_fix.go
 
 	numLimits
 )

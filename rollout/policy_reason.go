@@ -31,7 +31,8 @@ const (
 	// StillBroken means that the daemon is broken on so many sick or tolerated nodes that the update cannot end.
 	StillBroken Reason = "StillBroken"
 	// CauseUnclear means that the update waits until it is known whether the template causes a failure: old pods fail too, or can
-	// still follow, or the node of a crashing pod is NotReady. It is also the reason of a node that shares an outage.
+	// still follow, or the node of a crashing pod is NotReady. It also means that a new pod has stopped working at an age
+	// that no other one has outlived yet. A node that shares an outage has this reason too.
 	CauseUnclear Reason = "CauseUnclear"
 	// GateClosed means that the node has a request, and its gate has not answered with the token. See RequestLabel.
 	GateClosed Reason = "GateClosed"

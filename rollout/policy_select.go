@@ -15,7 +15,7 @@ func (t *Totals) Pace() Pace { return t.pace }
 
 // readPace asks the policy for its pace. An attempt can stop the update, whatever that pace is.
 func (t *Totals) readPace(in *Input) {
-	t.pace, t.inWindow = Pace{}, Pace{}
+	t.pace, t.inWindow, t.survival = Pace{}, Pace{}, survivalWait{}
 	if t.unjudged > 0 {
 		t.pace = Pace{Partition: AllNodes, Reason: IncompleteInput}
 		return
@@ -32,6 +32,7 @@ func (t *Totals) readPace(in *Input) {
 	}
 	if in.Attempt != nil {
 		t.stopIfFailed(in.Attempt)
+		t.survival = t.findSurvivalWait(in)
 	}
 }
 
@@ -47,6 +48,9 @@ func (t *Totals) applyPace(in *Input, q *quotas) {
 	}
 	if t.pace.OnlyRepairs != "" {
 		q.ordinary.restrict(0, t.pace.OnlyRepairs)
+	}
+	if t.survival.applies() {
+		q.working.restrict(0, CauseUnclear)
 	}
 	t.keepReason = q.start.reason
 	left := q.remaining.all.nodes
@@ -97,6 +101,8 @@ func (t *Totals) until(u *NodeUpdate, reason Reason) time.Time {
 	switch {
 	case reason == t.pace.Reason && t.pace.Partition == AllNodes, reason == OutsideWindow: // otherwise a pause can start at Until
 		return t.pace.Until
+	case reason == CauseUnclear:
+		return t.survival.until
 	case reason != CanaryIncomplete && reason != LowerRanksFirst:
 	case !u.Limit.isBeforeTurn():
 		return t.pendingUntil(u.Terms().Rank)

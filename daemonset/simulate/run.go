@@ -222,10 +222,11 @@ func (s *simulation) endsBackoffs(plan daemonset.Plan) bool {
 		len(s.backoff.View(s.result.DaemonSetRef.UID)) > 0
 }
 
-// endsLastBake reports whether the update ends with the bake of a stage that has all nodes. It must see every plan.
+// endsLastBake reports whether the update ends with the bake of a stage that has all nodes, or with the wait after a failure.
+// It must see every plan.
 func (s *simulation) endsLastBake(r *daemonset.Rollout) bool {
 	baked := s.baking
-	s.baking = inspect.IsBaking(r)
+	s.baking = inspect.IsBaking(r) || r != nil && r.Reason == rollout.CauseUnclear
 	return baked && !inspect.IsUnfinished(r)
 }
 

@@ -152,6 +152,11 @@ func isTransient(g rollout.NodeGroup) bool {
 	return g.Reason == rollout.NodeNew || g.Reason == rollout.NodeRemoved
 }
 
+// brokeAfterUpdate reports whether left-out nodes have failed after the end of the update.
+func brokeAfterUpdate(g rollout.NodeGroup) bool {
+	return g.Reason == rollout.PodBroken || g.Reason == rollout.NodeLost
+}
+
 // leftOutMessage returns the sentence about nodes that stay left out, and that about nodes that only come and go.
 func (s *Situation) leftOutMessage() (lasting, transient string) {
 	staying := WithoutNodes(s.LeftOutBy, s.Losing)
@@ -186,6 +191,10 @@ func WhyLeftOut(a *rollout.Account, reason rollout.Reason) string {
 	switch reason {
 	case rollout.Sick:
 		return "the daemon was broken there before the update, and still is"
+	case rollout.PodBroken:
+		return "the daemon broke there after the update"
+	case rollout.NodeLost:
+		return "the node is down, and the release is stable"
 	case rollout.Rejected:
 		return "the pod has another release than the rejected one, so it stays"
 	case rollout.Tolerated:

@@ -62,6 +62,7 @@ var disguised = []release{
 	{name: "kills-pool", breaks: firstPool, earliest: 10 * time.Second, latest: 3 * time.Minute, killsNode: true},
 	{name: "kills-late", breaks: everyNode, earliest: 6 * time.Minute, latest: 9 * time.Minute, killsNode: true},
 	{name: "kills-after-bake", breaks: everyNode, earliest: 11 * time.Minute, latest: 15 * time.Minute, killsNode: true},
+	{name: "crashes-after-bake", breaks: everyNode, earliest: 11 * time.Minute, latest: 15 * time.Minute},
 	{name: "too-large", breaks: everyNode, pullError: noSpace},
 	noImage,
 	{name: "no-image-pool", breaks: firstPool, pullError: noPlatform},

@@ -187,7 +187,12 @@ func TestCanaryInEachPool(t *testing.T) {
 		{"one", "1", func(*timeline) {}, []string{"n00", "n04", "n07", "n09"}, ""},
 		{"a percentage of each pool", "30%", func(*timeline) {}, []string{"n00", "n01", "n04", "n07", "n09"}, ""},
 		{"a sick node", "1", func(l *timeline) { l.sicken("n04") }, []string{"n00", "n05", "n07", "n09"}, "Sick=n04"},
-		{"a sick pool", "1", func(l *timeline) { l.sicken("n07", "n08") }, []string{"n00", "n04", "n07", "n08", "n09"}, "Sick=n07,n08"},
+		{"a sick pool", "1", func(l *timeline) {
+			l.sicken("n07", "n08")
+			l.run(10 * time.Minute)
+			l.stalled = nil // only the release must need no help
+		}, []string{"n00", "n04", "n07", "n08", "n09"}, "Sick=n07,n08"},
+		{"a pool that can still recover", "1", func(l *timeline) { l.sicken("n07", "n08") }, []string{"n00", "n04", "n07", "n09"}, "Sick=n07,n08"},
 		{"a pool is down", "1", func(l *timeline) {
 			l.setNode("n07", corev1.ConditionUnknown)
 			l.setNode("n08", corev1.ConditionUnknown)

@@ -139,7 +139,7 @@ func TestSickNodeThatGoesDownFails(t *testing.T) {
 	l.runUntil(3)
 	l.setNode("n07", corev1.ConditionUnknown)
 	l.run(6 * time.Minute)
-	require.True(t, l.rollback)
+	require.True(t, l.rollback, l.plan.Rollout.String())
 }
 
 func TestFixOfBrokenDaemon(t *testing.T) {

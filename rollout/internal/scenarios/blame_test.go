@@ -284,7 +284,7 @@ func TestCompleteDoesNotWaitForNodesThatComeAndGo(t *testing.T) {
 	require.Empty(t, conditions, "a new node causes no write")
 	require.Empty(t, events)
 	l.run(5 * time.Minute)
-	l.requirePhase(rollout.Updating, "new")
+	l.requireUnattended("NodeRemoved=n00 PodBroken=new")
 }
 
 func TestOrphansOfEarlierDaemonSetAreOutdated(t *testing.T) {

@@ -36,19 +36,20 @@ func TestDamageWaitsTwoDeadlinesForTheFix(t *testing.T) {
 				l.setPolicy(fields)
 				l.release("v3")
 				crashes := l.now.Add(crashesAfter)
-				l.crashOn(func(node, image string) bool { // n05 is sick, and waits for its turn
+				l.crashOn(func(node, image string) bool { // n05 is sick, and the fix does not help there
 					return node == "n05" || image == "v1" || image == "v3" && crashesAfter > 0 && l.now.After(crashes)
 				})
 				l.run(9 * time.Minute)
 				before := l.nodesWith("v3")
 				l.run(10 * time.Minute)
-				require.Equal(t, []string{"n03", "n04", "n05"}, l.nodesWith("v2"))
 				if crashesAfter > 0 {
+					require.Equal(t, []string{"n03", "n04", "n05"}, l.nodesWith("v2"))
 					require.Equal(t, before, l.nodesWith("v3"))
 					require.True(t, l.plan.Rollout.Stalled, l.plan.Rollout.String())
 					return
 				}
 				require.Len(t, before, 1)
+				require.Equal(t, []string{"n03", "n04"}, l.nodesWith("v2"))
 				require.Empty(t, l.nodesWith("v1"))
 				l.requirePhase(phase)
 				require.False(t, l.plan.Rollout.Stalled)

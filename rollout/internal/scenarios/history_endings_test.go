@@ -24,7 +24,7 @@ func TestEndings(t *testing.T) {
 		{steps: "bad undo-broken-v1 bad bad bad bad", want: "[v6] [v1] v1 v1 StillBroken", steered: "[v6] v1 v1 v1 StillBroken"},
 		{steps: "bad undo-broken-v1 restart restart", want: "v1 [v1+4] v1 v1 StillBroken", steered: "[v1+4] v1 v1 v1 StillBroken"},
 		{steps: "good undo-v1! undo-broken-v2 undo-broken-v1", want: "v1 [v1] v2 v2 TooManyFailed"},
-		{steps: "good undo-v1 break", want: "v1 v1 v1 [v1] Updating"},
+		{steps: "good undo-v1 break", want: "v1 v1 v1 [v1] Complete"},
 
 		// The pods say which revision is stable.
 		{steps: "policy-off good break policy-on", want: "v2 v2 v2 [v2] Complete"},
