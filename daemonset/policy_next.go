@@ -149,7 +149,7 @@ func (a *attempt) storeRecord(plan *Plan) {
 		slices.Sort(r.Early)
 	}
 	r = a.totals.update.Await(&a.rollout, r, plan.startingCreates())
-	a.promptController(plan, &r)
+	a.awaitOnlyRefused(&r)
 	r.SkipPulls = a.hasPullsLeft() && a.hasRefusedPull()
 	r.PullWaits = nil
 	if a.hasPullsLeft() && !r.SkipPulls {

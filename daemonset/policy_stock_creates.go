@@ -1,6 +1,7 @@
 package daemonset
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -9,72 +10,122 @@ import (
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
-// With steering, one failing create can keep other nodes without their pod. kube-controller-manager v1.37.2 creates pods in the order
-// of a Go map with all nodes, skips the rest after a failure, and then backs off for up to 16 minutes. Each try only begins at another
-// place of that map, so the node behind a refused one needs about as many tries as the cluster has nodes.
+// With steering, one refused create can keep other nodes without their pod for hours. kube-controller-manager v1.37.2 creates pods in
+// the order of a Go map, skips the rest after a failure, and then backs off for up to 17 minutes. A release therefore keeps the
+// working pods meanwhile, and replaces only broken ones; see rollout/attempt_refused.go.
 
-const (
-	// promptInterval is the time between two writes of promptController.
-	promptInterval = time.Second
-	// maxPromptedNodes is the largest cluster in which these tries give the unluckiest node its pod in about a minute.
-	// Excluded nodes do not count: they lengthen the map, but also the distance between the other nodes.
-	maxPromptedNodes = 50
-)
-
-// promptController changes the record again and again while steering waits for a pod, and the create of another node keeps failing.
-// Each change of a revision makes kube-controller-manager try again at once.
-func (a *attempt) promptController(plan *Plan, r *rollout.Record) {
-	if !a.options.Steer || len(r.Awaited) == 0 {
-		return
+// refusedNodes returns the sorted nodes on which kube-controller-manager keeps failing to create a pod, whatever the release.
+func (a *attempt) refusedNodes() []string {
+	if !a.options.Steer || len(a.lists.lacksPod) == 0 {
+		return nil
 	}
-	keepsFailing := func(n *node) bool { return awaitedBefore(r, n.name) || n.outcome.update.Terms().Exempt }
-	waits := func(n *node) bool { return !keepsFailing(n) }
-	if !slices.ContainsFunc(a.lists.lacksPod, keepsFailing) || !slices.ContainsFunc(a.lists.lacksPod, waits) {
-		return
-	}
-	interval := promptInterval
-	if len(r.Failed) > 0 { // the template can be the cause, and that can last
-		interval = time.Minute
-	}
-	if !a.now.Before(r.LastAwaited.Add(interval)) {
-		r.LastAwaited = planTime(a.now).Truncate(time.Second)
-	}
-	plan.NextChange = kube.Earlier(plan.NextChange, r.LastAwaited.Add(interval))
+	return slices.DeleteFunc(listedNodes(a.state.Record.Awaited), func(name string) bool { return !a.isRefused(a.index[name]) })
 }
 
-// blockingCreates returns the nodes that have lacked their pod since before a release, if the cluster is too large for
-// promptController. Meanwhile no pod is replaced, because its node could stay without the daemon for hours.
-func (a *attempt) blockingCreates() (nodes []string) {
-	switch {
-	case !a.options.Steer, len(a.nodes) <= maxPromptedNodes:
-		return nil
-	case !a.onTrial(): // the pods of a bad release must go
-		return nil
-	case a.state.Rules.MaxFailed == nil: // the user has set no limit for failures
-		return nil
+// isRefused reports whether a node of Record.Awaited has lacked its pod for long, and the release does not get the blame.
+func (a *attempt) isRefused(n *node) bool {
+	switch r := &a.state.Record; {
+	case n == nil || !n.outcome.lacksPod:
+		return false
+	case awaitedBefore(r, n.name):
+		return !a.now.Before(a.createDue(r.Started))
+	default: // the refusal began during the update, and the node is sick or tolerated
+		return n.outcome.update.Terms().Exempt && !a.now.Before(r.Awaited[n.name].Add(a.deadline()))
 	}
+}
+
+// createDue returns when an ordinary create has succeeded, if it became necessary at this time.
+func (a *attempt) createDue(since time.Time) time.Time {
+	return since.Add(min(pulls.Grace, a.deadline()))
+}
+
+// waitsForOtherController is true at the start of a release, until it is known whether a missing pod is refused or only on its way.
+func (a *attempt) waitsForOtherController() bool {
 	r := &a.state.Record
-	for _, name := range listedNodes(r.Awaited) {
-		if n := a.index[name]; n != nil && n.outcome.lacksPod && awaitedBefore(r, name) {
-			nodes = append(nodes, name)
+	if !a.options.Steer || !a.now.Before(a.createDue(r.Started)) {
+		return false
+	}
+	return slices.ContainsFunc(a.lists.lacksPod, func(n *node) bool { return awaitedBefore(r, n.name) }) && a.risksWorkingPods()
+}
+
+// risksWorkingPods reports whether the update can delete a pod that is worth keeping.
+func (a *attempt) risksWorkingPods() bool {
+	switch {
+	case !a.onTrial(): // the pods of a bad release must go
+		return false
+	case a.state.Rules.Method.InPlace: // a patch needs no create
+		return slices.ContainsFunc(a.nodes, a.needsNewPod)
+	}
+	return a.outdated > 0
+}
+
+// needsNewPod reports whether an eligible node has an outdated pod that no patch can update.
+func (a *attempt) needsNewPod(n *node) bool {
+	pod := &n.outcome.update.Pod
+	return n.decision.ShouldRun() && pod.Object != nil && a.whyReplace(n, pod) != ""
+}
+
+// paceBesideRefusals returns a Policy.Update that also keeps the working pods while a create is refused. update can be nil.
+func (a *attempt) paceBesideRefusals(update func(rollout.Progress, time.Time) rollout.Pace) func(rollout.Progress, time.Time) rollout.Pace {
+	return func(progress rollout.Progress, now time.Time) (pace rollout.Pace) {
+		if update != nil {
+			pace = update(progress, now)
+		}
+		if len(a.refusedNodes()) > 0 && a.risksWorkingPods() {
+			pace.OnlyRepairs = cmp.Or(pace.OnlyRepairs, rollout.Reason(OtherPodsFirst))
+		}
+		return pace
+	}
+}
+
+// awaitOnlyRefused keeps the refused nodes in Record.Awaited, and drops the nodes whose create can be waiting behind them.
+// Their deadline begins when the refusal ends, so that the delay does not reject a good fix.
+func (a *attempt) awaitOnlyRefused(r *rollout.Record) {
+	last, refused := &a.state.Record, a.refusedNodes()
+	if len(refused) == 0 || !a.onTrial() { // a missing pod does not fail an undo
+		return
+	}
+	awaited := map[string]time.Time{}
+	for _, name := range listedNodes(last.Awaited) {
+		if slices.Contains(refused, name) || awaitedBefore(r, name) {
+			awaited[name] = last.Awaited[name]
 		}
 	}
-	return nodes
+	r.Awaited, r.LastAwaited = awaited, last.LastAwaited
 }
 
-func (a *attempt) waitsForOtherController() bool { return len(a.blockingCreates()) > 0 }
-
-// stallForCreates stalls a running update once its blocking creates are late, and then returns their nodes.
+// stallForCreates stalls an update that refused creates delay, and returns their nodes.
 func (a *attempt) stallForCreates(r *Rollout) []string {
-	isRunning := r.Phase == rollout.Updating || r.Phase == rollout.Phase(rollout.CanaryIncomplete)
-	nodes := a.blockingCreates()
-	if len(nodes) == 0 || !isRunning || r.Outdated == 0 {
+	refused := a.refusedNodes()
+	if len(refused) == 0 {
 		return nil
 	}
-	if due := a.state.Record.Started.Add(min(pulls.Grace, a.deadline())); a.now.Before(due) {
+	keepsPods := r.Outdated > 0 && a.risksWorkingPods()
+	othersLackPod := len(a.lists.lacksPod) > len(refused)
+	switch {
+	case !keepsPods && !othersLackPod:
+		return nil
+	case r.Phase == rollout.ProgressDeadlineExceeded, r.Phase == rollout.Phase(rollout.StillBroken): // the update is stalled already
+		return refused
+	case !a.onTrial(): // an undo stalls only once another create is late
+		return nil
+	case r.Phase != rollout.Updating && r.Phase != rollout.Phase(rollout.CanaryIncomplete): // such as a pause or a failure
+		return nil
+	}
+	if due := a.createDue(a.firstReturn(refused)); a.now.Before(due) {
 		r.Recheck = kube.Earlier(r.Recheck, planTime(due))
 		return nil
 	}
 	r.Phase = rollout.ProgressDeadlineExceeded
-	return nodes
+	return refused
+}
+
+// firstReturn returns since when one of the nodes has had its readiness. A node that returns from an outage needs a moment for its pod.
+func (a *attempt) firstReturn(nodes []string) (first time.Time) {
+	for _, name := range nodes {
+		if ready := kube.ReadyCondition(a.index[name].obj); ready != nil {
+			first = kube.Earlier(first, ready.LastTransitionTime.Time)
+		}
+	}
+	return first
 }

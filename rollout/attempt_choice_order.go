@@ -32,8 +32,8 @@ type classOrder [numClasses]canaryClass
 // canaryOrder returns the usual order, or one of its two exceptions.
 func (a *advance) canaryOrder() classOrder {
 	switch {
-	case a.budgetIsFull() && a.attempt.Rules.Tolerate == nil:
-		// Sick nodes use the budget, so no working node could update. The release must heal them first, to free the budget.
+	case a.budgetIsFull() && a.attempt.Rules.Tolerate == nil, a.keepsWorkingPods():
+		// No working node could update, because sick nodes use the budget or a create is refused. The release must heal the others first.
 		return classOrder{startedNode, sickNode, unlistedSickNode, unreadyNode, brokenNode, ordinaryNode, lastFailureNode, newNode, deletedNode}
 	case a.avoidsBrokenNodes():
 		return classOrder{startedNode, ordinaryNode, brokenNode, unreadyNode, lastFailureNode, sickNode, unlistedSickNode, newNode, deletedNode}

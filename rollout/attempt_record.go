@@ -83,7 +83,7 @@ type Record struct {
 	Recovered time.Time `json:"recovered,omitzero"` // when that last ended
 
 	Awaited     map[string]time.Time `json:"awaited,omitempty"`    // since when some nodes have waited for a create; a time before Started means that the pod was missing already
-	LastAwaited time.Time            `json:"lastAwaited,omitzero"` // when Awaited or PullWaits last got a node, or steering last asked for a create
+	LastAwaited time.Time            `json:"lastAwaited,omitzero"` // when Awaited or PullWaits last got a node
 	PullWaits   map[string]PullWait  `json:"pullWaits,omitempty"`  // at most 100 nodes
 	SkipPulls   bool                 `json:"skipPulls,omitempty"`  // an undo creates no more pull pods, because one did not appear
 	Promoted    bool                 `json:"promoted,omitempty"`   // an update with pulls has made its revision stable; unlike an undo, it still waits for them

@@ -76,7 +76,9 @@ func (t *Totals) allowOutOfTurn(a *Attempt, q *quotas) {
 		last.nodes = 0
 	}
 	stageWaits := t.needStep(LimitBudget, LimitInPlace, LimitReserved)
-	if stageWaits && t.isIdle() { // broken pods of later stages can fill the budget for ever
+	if t.keepsWorkingPods() {
+		early.nodes = toInt(t.canFixBesideRefusal(stageWaits))
+	} else if stageWaits && t.isIdle() { // broken pods of later stages can fill the budget for ever
 		early.nodes = 1
 	}
 	damaged := &early
@@ -118,6 +120,8 @@ func (t *Totals) whyBeforeTurn(a *Attempt, start quota) Reason {
 func (t *Totals) workingNodesWait() bool {
 	onlySickMembers := t.nodes.members() > 0 && t.nodes.delayingStage()+t.nodes.byStanding[memberBaked] == 0
 	switch {
+	case t.keepsWorkingPods():
+		return false
 	case t.needStep(LimitBudget, LimitReserved):
 		return true
 	case onlySickMembers: // the nodes of later stages wait for the sick ones

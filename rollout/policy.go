@@ -58,7 +58,7 @@ type Pace struct {
 	Budget      int       // how many nodes can be unavailable or have a surge pod; zero means no limit
 	PerGroup    int       // the same limit for the nodes of each Terms.Group
 	Rollback    Reason    // why the update failed, so that the DaemonSet returns to the stable revision; usually empty
-	OnlyRepairs Reason    // why only repairs start, such as steps of LimitRepair; usually empty
+	OnlyRepairs Reason    // why only repairs start, such as steps of LimitRepair, or all broken pods for OtherPodsFirst; usually empty
 
 	// PerGroupPercent is PerGroup as a percentage of the nodes of each group, rounded up. Exempt nodes do not count.
 	PerGroupPercent int

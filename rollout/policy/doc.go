@@ -69,7 +69,7 @@
 //   - CauseUnclear: old pods fail too, and the updated pod has not worked for two deadlines.
 //   - PodNotCreated: with maxFailed, an undo has created no pod on the node for a deadline.
 //
-// With maxFailed, steering in a cluster of more than 50 nodes also has this phase while a node lacks its pod since before the release.
+// Steering also has this phase while the pod of a sick or tolerated node is refused. It then replaces only broken pods.
 //
 // An old pod that flaps in this way counts as broken if it blocks the update. If it is a stable pod, its node is sick, until the
 // pod has been ready for a deadline.

@@ -8,8 +8,6 @@ import (
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/daemonplan/daemonplan/daemonset"
-	"github.com/daemonplan/daemonplan/daemonset/plantest"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -120,75 +118,4 @@ func TestSickNodeThatLosesItsPodDoesNotSlowTheUpdate(t *testing.T) {
 	l.refuseCreatesOn("n09")
 	l.run(30 * time.Minute)
 	l.requireUnattended("Sick=n09")
-}
-
-func steeredTimeline(t *testing.T, nodes int) *timeline {
-	t.Helper()
-	ds := plantest.DaemonSet("demo/agent", plantest.Image("v1"), plantest.OnDelete(), plantest.Policy("{"+production+"}"))
-	l := install(t, ds, daemonset.Options{Steer: true}, numberedNodes(nodes))
-	l.runForADay()
-	return l
-}
-
-func TestSteeringPromptsTheControllerWhileAnotherCreateFails(t *testing.T) {
-	l := steeredTimeline(t, 3)
-	l.refuseCreatesOn("n00")
-	l.noPods = true // the controller skips the other creates after the first failure
-	l.release("v2")
-	l.run(2 * time.Minute)
-	require.Empty(t, l.podsOn("n01"))
-	for range 3 {
-		l.step()
-		require.Len(t, l.compute().Revisions, 1)
-		l.sync()
-		require.Equal(t, l.now.Add(time.Second), l.plan.NextChange)
-	}
-
-	l.noPods = false
-	l.run(time.Minute)
-	l.step()
-	require.Empty(t, l.compute().Revisions, "only the sick node is without a pod")
-}
-
-func TestSteeringUpdatesSmallClusterBesideFailingCreate(t *testing.T) {
-	l := steeredTimeline(t, 50)
-	l.refuseCreatesOn("n07")
-	l.release("v2")
-	l.run(time.Hour)
-	l.requirePhase(rollout.Complete, "n07 (Sick")
-}
-
-func TestSteeringStallsLargeClusterBesideFailingCreate(t *testing.T) {
-	for _, bad := range []bool{false, true} {
-		l := steeredTimeline(t, 51)
-		l.refuseCreatesOn("n07")
-		l.crashOn(func(_, image string) bool { return bad && image == "v2" })
-		l.release("v2")
-		for _, d := range []time.Duration{70 * time.Second, 20 * time.Minute} {
-			l.run(d)
-			l.requirePhase(rollout.ProgressDeadlineExceeded, "while it fails for these nodes: n07.")
-			require.True(t, l.plan.Rollout.Stalled)
-			require.Len(t, l.nodesWith("v1"), 50)
-		}
-
-		l.refuses = nil
-		l.run(time.Hour)
-		l.requirePhase(rollout.Complete)
-		require.Len(t, l.nodesWith(map[bool]string{false: "v2", true: "v1"}[bad]), 51)
-	}
-}
-
-func TestSteeringUpdatesSmallPoolOfLargeClusterBesideFailingCreate(t *testing.T) {
-	ds := plantest.DaemonSet("demo/agent", plantest.Image("v1"), plantest.OnDelete(), plantest.Policy("{"+production+"}"), plantest.Select("pool", "small"))
-	l := install(t, ds, daemonset.Options{Steer: true}, numberedNodes(51))
-	for _, name := range numberedNodes(10) {
-		l.changeNode(name, func(node *corev1.Node) { node.Labels = map[string]string{"pool": "small"} })
-	}
-	l.runForADay()
-	l.refuseCreatesOn("n07")
-	l.release("v2")
-	l.run(70 * time.Second)
-	require.False(t, l.compute().Rollout.Stalled)
-	l.run(time.Hour)
-	require.Len(t, l.nodesWith("v2"), 9)
 }
