@@ -6,7 +6,9 @@ import (
 
 	"github.com/daemonplan/daemonplan/daemonset/steer"
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/daemonplan/daemonplan/examples/e2e/controlplane"
 	"github.com/daemonplan/daemonplan/examples/e2e/witness"
@@ -64,8 +66,8 @@ func (s policyFixture) fullDiskOnAllNodes(symptom string) {
 	assert.Equal(s.t, 2, countSamePods(before, s.uids()), "the release has reached two nodes")
 }
 
-// releaseBesideRefusedNode deploys a good release while the first node gets no pod, and returns the resource version of that change.
-func (s policyFixture) releaseBesideRefusedNode() string {
+// installWithRefusedNode installs v1, and then leaves the first node without a pod.
+func (s policyFixture) installWithRefusedNode() {
 	s.allowed = append(s.allowed, witness.OverBudget, witness.Missing) // a sick node uses no budget
 	s.install(bakingPolicy)
 	s.ageNodes()
@@ -73,11 +75,11 @@ func (s policyFixture) releaseBesideRefusedNode() string {
 	s.rejectPodsFor(&pod)
 	s.kubectl("", "delete", "pod", pod.Name)
 	s.waitForEvent("FailedCreate")
-	return s.change(image("v2")).ResourceVersion
 }
 
 func refusedNodeIsLeftOut(s policyFixture) {
-	since := s.releaseBesideRefusedNode()
+	s.installWithRefusedNode()
+	since := s.change(image("v2")).ResourceVersion
 	s.replaceInPolicy("1h", "1s")
 	s.waitForVersions("v2:3")
 	s.waitForMessage(steer.Complete, "left out: "+s.node(0))
@@ -85,16 +87,32 @@ func refusedNodeIsLeftOut(s policyFixture) {
 	assert.NotContains(s.t, s.events(), string(steer.Rejected))
 }
 
-// refusedNodeStallsLargeCluster needs more than 50 nodes. kube-controller-manager could skip the creates of the others for long.
-func refusedNodeStallsLargeCluster(s policyFixture) {
-	s.releaseBesideRefusedNode()
+// refusedNodeKeepsWorkingPods ships a fix for two broken pods, and then takes the way out that the message names.
+func refusedNodeKeepsWorkingPods(s policyFixture) {
+	s.installWithRefusedNode()
+	before, pods := s.uids(), s.pods()
+	s.setRestarts(pods[s.node(4)], 5, corev1.ConditionFalse)
+	s.setRestarts(pods[s.node(5)], 5, corev1.ConditionFalse)
+	s.waitUntilIdle()
+	s.replaceInPolicy("1h", "1s")
+	s.change(image("v2"))
 	s.waitForMessage(steer.ProgressDeadlineExceeded, "it fails for these nodes: "+s.node(0))
+	s.eventually("a broken pod is deleted", func() (bool, string) { // kube-controller-manager can delay its replacement for long
+		return countSamePods(before, s.uids()) < len(before), s.images()
+	})
+	message := s.settlesIn(steer.ProgressDeadlineExceeded)
+	s.t.Log(s.images(), message)
 	s.assertConditions(stalled)
-	assert.Equal(s.t, "v1:50", s.versions())
+	assert.Contains(s.t, s.images(), "1=v1 2=v1 3=v1")
 
-	s.kubectl("", "delete", "node", s.node(0))
-	s.waitWhileNotRejected("baking until")
-	assert.Equal(s.t, "v1:49 v2:1", s.versions())
+	_, term, found := strings.Cut(strings.TrimSuffix(message, "."), "node affinity, with ")
+	require.True(s.t, found, message)
+	s.kubectl("", "patch", "daemonset", pods[s.node(1)].OwnerReferences[0].Name, "--patch", "spec: {template: {spec: {affinity: {nodeAffinity: "+
+		"{requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: [{"+term+"}]}}}}}}")
+	s.waitForStatus(complete(5))
+	s.waitForPhase(steer.Complete)
+	s.assertConditions(rolledOut)
+	assert.Equal(s.t, "v2:5", s.versions())
 	assert.NotContains(s.t, s.events(), string(steer.Rejected))
 }
 

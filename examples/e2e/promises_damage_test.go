@@ -157,7 +157,7 @@ func controllerOnlyScenarios() []policyScenario {
 
 func steerOnlyScenarios() []policyScenario {
 	return []policyScenario{
-		{"refused-node", 51, refusedNodeStallsLargeCluster},
+		{"refused-node", 6, refusedNodeKeepsWorkingPods},
 		{"dsplan-status", 4, dsplanStatus},
 		{"keep-stable-refused", 2, func(s policyFixture) {
 			s.install("")
