@@ -74,9 +74,11 @@ step_outcomes() {
 	DAEMONPLAN_SEEDS=all go_test_only TestMishaps TestRates -- -cpu=1 ./internal/testing/errorrates
 }
 
-# step_histories plays all histories of up to three actions, in each variant.
+# step_histories plays all histories of up to three actions in the main variants, and of two in the others and the recipes.
 step_histories() {
-	DAEMONPLAN_SEEDS=more DAEMONPLAN_DEPTH=3 go_test_only TestHistories -- -cpu=1 ./rollout/internal/scenarios
+	local main=(TestHistories/production/budget-1/{controller,steering})
+	DAEMONPLAN_DEPTH=2 go_test_only TestHistories -- -skip "$(pattern "${main[@]}")" -cpu=1 ./rollout/internal/scenarios
+	DAEMONPLAN_DEPTH=3 go_test_only "${main[@]}" -- -cpu=1 ./rollout/internal/scenarios
 }
 
 step_apidiff() {

@@ -29,6 +29,12 @@ step_integration() {
 		go_test_only TestKubernetesIntegrationSuite TestDifferential -- ./examples/upstream
 }
 
+# step_histories-rest plays three actions in the variants for which "histories" plays two, except in the recipes.
+step_histories-rest() {
+	DAEMONPLAN_DEPTH=3 go_test_only TestHistories/{production/budget-2,{no-keepSpec,approval}/budget-{1,2}}/{controller,steering} -- \
+		-cpu=1 ./rollout/internal/scenarios
+}
+
 # step_compatibility is "apidiff" and "outputs" for all releases.
 step_compatibility() {
 	.ci/apidiff

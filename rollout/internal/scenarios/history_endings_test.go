@@ -69,7 +69,7 @@ func TestEndings(t *testing.T) {
 	}
 }
 
-// TestLongHistories plays histories of four actions, in variants for which .ci/run plays three. Each guards another rule.
+// TestLongHistories plays histories of four actions, in variants for which the search plays fewer. Each guards another rule.
 func TestLongHistories(t *testing.T) {
 	for _, steps := range []string{
 		"good approve! undo-broken-v1 outage",         // a failed undo of an unfinished update sits out an outage

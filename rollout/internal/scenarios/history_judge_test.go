@@ -19,6 +19,7 @@ const (
 	noFalseAlarm
 	noSilentFailure
 	abortHolds
+	recipeHolds
 	historyRules
 )
 
@@ -30,24 +31,31 @@ func (r historyRule) String() string {
 		"rule 4 (if all pods have worked for a while, only a rejection is Stalled)",
 		"rule 5 (a pod that a release or an undo has broken leads to Stalled)",
 		"rule 6 (no running pod gets an aborted release)",
+		"rule 7 (a recipe does what the manual says)",
 	}[r]
 }
 
 // sight is all that the judge sees of a cluster: the truth about its pods, the spec and the conditions.
 type sight struct {
-	pods               [liveNodes]podTruth
+	pods, spares       [liveNodes]podTruth // see truthOn
+	absent             int                 // how many of the last nodes do not count
+	closed             bool                // the time is outside the window
 	spec               version
+	shutsDown          bool // the first node does
+	pullFails          bool // a pull pod lacks its image
 	hasPolicy, paused  bool
 	phase              string
 	stalled, rolledOut bool
 }
 
+func (s *sight) present() []podTruth { return s.pods[:liveNodes-s.absent] }
+
 func (s *sight) allWork() bool {
-	return !slices.ContainsFunc(s.pods[:], func(p podTruth) bool { return !p.works() })
+	return s.spares == [liveNodes]podTruth{} && !slices.ContainsFunc(s.present(), func(p podTruth) bool { return !p.works() })
 }
 
 func (s *sight) worksEverywhere(v version) bool {
-	return s.allWork() && !slices.ContainsFunc(s.pods[:], func(p podTruth) bool { return p.version != v })
+	return s.allWork() && !slices.ContainsFunc(s.present(), func(p podTruth) bool { return p.version != v })
 }
 
 func (s *sight) isComplete() bool { return s.worksEverywhere(s.spec) && (s.rolledOut || !s.hasPolicy) }
@@ -103,14 +111,16 @@ func (j *judge) see(now time.Time, s *sight) {
 		j.beginUpdate()
 	}
 	for i := range j.nodes {
+		j.followEnd(i, &before.pods[i])
 		j.followPod(i, &before.pods[i])
+		j.checkRecipe(i, &before)
 		j.followAlarm(i, now)
 	}
 	if s.phase == "Rejected" && before.phase != s.phase {
 		j.givenUp(s.spec)
 	}
 	j.noteProven()
-	track(&j.workSince, now, s.allWork())
+	track(&j.workSince, now, s.allWork() && !s.pullFails)
 }
 
 func (j *judge) beginUpdate() {
@@ -134,7 +144,7 @@ func (j *judge) checkStatus(now time.Time) {
 	}
 	for i := range j.nodes {
 		if lasted(j.nodes[i].silentSince) {
-			j.violate(noSilentFailure, "%s crashes in the phase %s", j.pods[i].version, j.phase)
+			j.violate(noSilentFailure, "%s fails in the phase %s", cmp.Or(j.spares[i], j.pods[i]).version, j.phase)
 		}
 	}
 }
@@ -143,17 +153,32 @@ func (j *judge) followAlarm(i int, now time.Time) {
 	n, p := &j.nodes[i], &j.pods[i]
 	n.sawStalled = n.sawStalled || j.stalled
 	isBroken := p.defect == ofRelease && n.brokenBy == ofRelease
+	if spare := &j.spares[i]; spare.defect == ofRelease {
+		p, isBroken = spare, true
+	}
 	track(&n.silentSince, now, isBroken && j.hasPolicy && !j.stalled && (!n.sawStalled || p.version == j.spec))
+}
+
+// endsIn reports whether a pod was just deleted, updated in place, or has given way to a surge pod.
+func (p *podTruth) endsIn(next *podTruth) bool {
+	existed := p.name != "" && !p.terminating
+	return existed && (next.terminating || next.name != p.name)
+}
+
+func (j *judge) followEnd(i int, before *podTruth) {
+	if !before.endsIn(&j.pods[i]) {
+		return
+	}
+	n := &j.nodes[i]
+	n.replaced, n.underPolicy = *before, j.hasPolicy
+	if j.variant.steers && j.hasPolicy { // steering decides now, and Kubernetes creates whatever the spec has later
+		j.checkAbort(n, j.spec)
+	}
 }
 
 func (j *judge) followPod(i int, before *podTruth) {
 	n, p := &j.nodes[i], &j.pods[i]
 	switch {
-	case p.terminating && !before.terminating:
-		n.replaced, n.underPolicy = *before, j.hasPolicy
-		if j.variant.steers && j.hasPolicy { // steering decides now, and Kubernetes creates whatever the spec has later
-			j.checkAbort(n, j.spec)
-		}
 	case p.name != "" && p.name != before.name:
 		if n.replaced.loops && n.loopedBefore { // the daemon crashed there before this template was deployed, and still did
 			n.brokenBy = cmp.Or(n.brokenBy, ofMishap)
@@ -290,7 +315,7 @@ func (j *judge) programRollsBack(to version) {
 
 // goodHadTime says that the spec is a good release, which the user has left alone.
 func (j *judge) goodHadTime() {
-	if awaitsApproval := j.variant.approval && j.phase == "AwaitingApproval"; !j.paused && !awaitsApproval {
+	if !j.paused && !j.waitsAsAsked() {
 		j.mustBeComplete()
 	}
 }

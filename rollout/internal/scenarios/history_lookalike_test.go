@@ -26,7 +26,7 @@ func TestFailedReturnLooksLikeBadNode(t *testing.T) {
 	require.Subset(t, badNode.nodesWith("v3"), probe.nodesWith("v1"))
 
 	badReleases.pass(settled)
-	working := slices.DeleteFunc(slices.Clone(badReleases.daemons[:]), func(d daemon) bool { return !d.works() })
+	working := slices.DeleteFunc(slices.Clone(badReleases.daemons), func(d daemon) bool { return !d.works() })
 	require.Len(t, working, liveNodes-2)
 	require.Zero(t, badReleases.judge.violations[withinBudget])
 }
@@ -35,7 +35,7 @@ func TestFailedReturnLooksLikeBadNode(t *testing.T) {
 func (h *history) untilSecondNode(canary string) (seen []daemonset.Snapshot) {
 	h.t.Helper()
 	hasDecided := func() bool {
-		return slices.ContainsFunc(numberedNodes(liveNodes), func(node string) bool { return node != canary && h.daemonOn(node).terminating })
+		return slices.ContainsFunc(h.daemons, func(d daemon) bool { return d.node != canary && d.terminating })
 	}
 	h.trace = func(h *history) { seen = append(seen, h.snapshotNow()) }
 	h.ship(version{image: "v2"})

@@ -19,14 +19,15 @@ import (
 // such as "good undo-v1! bad", it plays only that one, and prints what happens.
 func TestHistories(t *testing.T) {
 	defer debug.SetGCPercent(debug.SetGCPercent(1600)) // the heap is small
-	for _, v := range variants() {
+	for _, v := range slices.Concat(variants(), recipeVariants()) {
 		t.Run(v.String(), func(t *testing.T) {
 			if steps := strings.Fields(os.Getenv("DAEMONPLAN_HISTORY")); len(steps) > 0 {
 				replay(t, v, steps)
 				return
 			}
 			var s search
-			s.extend(newHistory(t, v), depthOf(t, v))
+			depth := depthOf(t, v)
+			s.extend(newHistory(t, v), depth)
 			t.Logf("%d histories", s.played)
 			for r := range historyRules {
 				if found := s.found[r]; len(found) > 0 {
@@ -40,8 +41,11 @@ func TestHistories(t *testing.T) {
 func depthOf(t *testing.T, v variant) int {
 	t.Helper()
 	usual := "1"
-	if v.keepSpec && !v.approval && v.budget == 1 && !gen.IsSmallRun() {
+	switch name, _ := v.policy(); {
+	case !gen.IsSmallRun() && name == "production" && v.budget == 1:
 		usual = "2"
+	case gen.IsSmallRun() && v.name != "" && os.Getenv("DAEMONPLAN_DEPTH") == "":
+		t.Skip("a small run plays recipes only in TestRecipesTakeEffect")
 	}
 	depth, err := strconv.Atoi(cmp.Or(os.Getenv("DAEMONPLAN_DEPTH"), usual))
 	require.NoError(t, err)
@@ -124,7 +128,7 @@ func replay(t *testing.T, v variant, steps []string) {
 		}
 		reported = h.judge.violations
 	}
-	t.Log("(v1) is not ready, [v1] crashes at each start, and - is deleted")
+	t.Log("(v1) is not ready, [v1] never will be, - is deleted, and a surge pod follows &")
 	for _, step := range steps {
 		t.Log(">", step)
 		if h = h.thenStep(step); h == nil {
@@ -139,18 +143,28 @@ func replay(t *testing.T, v variant, steps []string) {
 	t.Log(h.message())
 }
 
+func (p *podTruth) word() string {
+	switch {
+	case p.name == "", p.terminating:
+		return "-"
+	case p.defect != noDefect:
+		return "[" + p.version.String() + "]"
+	case !p.ready:
+		return "(" + p.version.String() + ")"
+	}
+	return p.version.String()
+}
+
+func (s *sight) words() (words []string) {
+	for i, p := range s.present() {
+		words = append(words, strings.TrimSuffix(p.word()+"&"+s.spares[i].word(), "&-"))
+	}
+	return words
+}
+
 func (s *sight) line() string {
 	var pods []string
-	for _, p := range s.pods {
-		word := p.version.String()
-		switch {
-		case p.name == "", p.terminating:
-			word = "-"
-		case p.defect != noDefect:
-			word = "[" + word + "]"
-		case !p.ready:
-			word = "(" + word + ")"
-		}
+	for _, word := range s.words() {
 		pods = append(pods, fmt.Sprintf("%-7s", word))
 	}
 	return fmt.Sprintf("%s spec=%s %s Stalled=%t", strings.Join(pods, " "), s.spec, s.phase, s.stalled)

@@ -13,7 +13,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/daemonplan/daemonplan/daemonset"
-	"github.com/daemonplan/daemonplan/daemonset/control"
 	"github.com/daemonplan/daemonplan/daemonset/plantest"
 	"github.com/daemonplan/daemonplan/rollout/policy"
 )
@@ -26,10 +25,12 @@ const (
 
 // variant is the setup of a history.
 type variant struct {
+	recipe                     // can be zero
 	steers, keepSpec, approval bool
 	budget                     int
 }
 
+// variants returns those without a recipe.
 func variants() (all []variant) {
 	for _, v := range []variant{
 		{keepSpec: true, budget: 1},
@@ -56,6 +57,8 @@ func (v variant) String() string {
 
 func (v variant) policy() (name, text string) {
 	switch {
+	case v.name != "":
+		return v.name, v.text()
 	case v.approval:
 		return "approval", "{" + production + ", approval: manual}"
 	case v.keepSpec:
@@ -87,6 +90,7 @@ type history struct {
 	judge    judge
 	steps    []string  // the names of the actions; "!" follows a hurried one
 	versions []version // all that the user has deployed
+	absent   int       // how many of the last nodes are missing or not eligible
 	trace    func(*history)
 }
 
@@ -94,11 +98,24 @@ type history struct {
 func newHistory(t *testing.T, v variant) *history {
 	t.Helper()
 	ds := plantest.DaemonSet("demo/agent", plantest.MaxUnavailable(strconv.Itoa(v.budget)), v.addPolicy)
-	h := &history{liveTimeline: newLiveTimeline(t, ds, v.steers), judge: judge{variant: v}}
+	if v.surges {
+		plantest.MaxSurge(strconv.Itoa(v.budget))(ds)
+	}
+	h := &history{liveTimeline: newLiveTimeline(t, ds, v.steers), judge: judge{variant: v}, absent: v.fewerNodes}
+	for i := range liveNodes - h.absent {
+		h.addLiveNode(i)
+	}
+	h.now = h.now.Add(24*time.Hour + v.delay)
 	h.watch = h.showJudge
 	h.ship(version{image: "v1"})
+	if v.selectsNodes {
+		h.selectLabeledNodes()
+	}
 	h.pass(time.Hour)
 	require.True(t, h.judge.isComplete(), h.message())
+	if v.prepare != nil {
+		v.prepare(&h.liveTimeline)
+	}
 	return h
 }
 
@@ -112,12 +129,15 @@ func (h *history) fork() *history {
 func (h *history) showJudge() {
 	ds, stalled := h.planner.DaemonSet(), h.condition(daemonset.Stalled)
 	s := sight{
-		spec: specOf(ds), hasPolicy: ds.Annotations[policy.Annotation] != "", paused: ds.Annotations[policy.PausedAnnotation] != "",
-		phase: stalled.Reason, stalled: stalled.Status == corev1.ConditionTrue, rolledOut: h.condition(daemonset.RolledOut).Status == corev1.ConditionTrue,
+		spec: specOf(ds), hasPolicy: ds.Annotations[policy.Annotation] != "", absent: h.absent,
+		paused: ds.Annotations[policy.PausedAnnotation] != "" || strings.Contains(ds.Annotations[policy.Annotation], `"paused":true`),
+		phase:  stalled.Reason, stalled: stalled.Status == corev1.ConditionTrue, rolledOut: h.condition(daemonset.RolledOut).Status == corev1.ConditionTrue,
 	}
-	for i := range h.daemons {
-		s.pods[i] = h.daemons[i].podTruth
+	for i := range s.present() {
+		s.pods[i], s.spares[i] = h.truthOn(liveNames[i])
 	}
+	s.closed, s.shutsDown = h.judge.variant.isClosed(h.now), h.shutsDown
+	s.pullFails = slices.ContainsFunc(h.daemons, func(d daemon) bool { return d.pulls && d.noImage })
 	if h.rollback {
 		h.rollback = false
 		h.judge.programRollsBack(s.spec)
@@ -141,11 +161,14 @@ func (h *history) then(a action, hurries bool) *history {
 		return nil
 	}
 	next.judge.actionEnds(next.now)
-	if next.pass(wait); step == "good" {
+	if next.pass(wait); step == "good" && !next.needsPolicy() {
 		next.judge.goodHadTime()
 	}
 	return next
 }
+
+// needsPolicy reports whether Kubernetes is left alone with a dead node, which uses up its budget.
+func (h *history) needsPolicy() bool { return h.deadNode != "" && !h.judge.hasPolicy }
 
 // thenStep is then for a step such as "undo-v1!".
 func (h *history) thenStep(step string) *history {
@@ -158,13 +181,22 @@ func (h *history) thenStep(step string) *history {
 	return nil
 }
 
-// finish ships a good release. The user resumes and approves it when the status asks for that.
+// finish ships a good release. The user ends a shutdown, waits for the window, and does what the status asks for.
 func (h *history) finish() {
 	defer h.namePanic()
 	h.ship(version{"final", h.judge.spec.restart})
 	h.judge.actionEnds(h.now)
-	h.passUntil(3*time.Hour, func() bool {
-		for h.judge.phase == "Paused" && h.command(control.Resume) || h.judge.phase == "AwaitingApproval" && h.command(approveCurrent) {
+	h.endShutdown()
+	if h.needsPolicy() {
+		h.pass(settled) // the manual says that a policy also helps an update that is already stuck
+		h.deploy(h.judge.variant.addPolicy)
+	}
+	limit := 3 * time.Hour
+	if h.judge.variant.atNight {
+		limit += 18 * time.Hour
+	}
+	h.passUntil(limit, func() bool {
+		for h.obey() {
 			h.runPrograms()
 		}
 		return h.judge.isComplete()

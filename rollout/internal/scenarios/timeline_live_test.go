@@ -14,13 +14,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/daemonplan/daemonplan/clusterapi/trim"
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/control"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
 )
-
-const liveNodes = 4
 
 // liveTimeline drives a timeline from event to event, instead of in steps. Its program sees trimmed objects and writes conditions,
 // and its kubelets, in timeline_live_kubelet_test.go, restart containers by themselves. It checks no plan, so it is fast.
@@ -29,25 +26,27 @@ type liveTimeline struct {
 	wake      time.Time          // when the program wants to plan again; zero means never
 	stock     *daemonset.Planner // kube-controller-manager; nil unless the program steers
 	stockWake time.Time
+	gateWake  time.Time // when the program behind the gate answers
 
-	daemons   [liveNodes]daemon
-	badImages []string // new pods with these images crash at each start
-	badNode   string   // so do all new pods on this node
+	daemons       []daemon // by node, and then by age
+	badImages     []string // new pods with these images crash at each start
+	badNode       string   // so do all new pods on this node
+	missingImages []string // new pods cannot pull these
+	deadNode      string   // its kubelet does nothing
+	shutsDown     bool     // whether the first node does
+	hasGate       bool     // whether a plan has asked for the gate
 
 	watch func() // runs after each change
 }
 
+// newLiveTimeline returns a cluster without nodes.
 func newLiveTimeline(t *testing.T, ds *appsv1.DaemonSet, steers bool) liveTimeline {
 	t.Helper()
 	options := steer.ProgramOptions()
 	if steers {
 		options = steer.Options{Plan: options, Record: true}.PlanOptions()
 	}
-	l := liveTimeline{timeline: *install(t, ds, options, numberedNodes(liveNodes))}
-	for _, node := range trimmed(l.planner.Snapshot().Objects.Nodes, trim.Object) {
-		l.planner.PutNode(node)
-	}
-	l.now = l.now.Add(24 * time.Hour)
+	l := liveTimeline{timeline: *install(t, ds, options, nil)}
 	return l.fork()
 }
 
@@ -55,6 +54,7 @@ func newLiveTimeline(t *testing.T, ds *appsv1.DaemonSet, steers bool) liveTimeli
 func (l *liveTimeline) fork() liveTimeline {
 	next, objects := *l, l.planner.Snapshot().Objects
 	next.pods, next.badImages, next.writes = maps.Clone(l.pods), slices.Clip(l.badImages), nil
+	next.nodes, next.daemons, next.missingImages = maps.Clone(l.nodes), slices.Clone(l.daemons), slices.Clip(l.missingImages)
 	next.planner, next.changed = daemonset.NewPlanner(l.options), true
 	next.planner.Load(objects)
 	if l.options.Steer {
@@ -93,6 +93,9 @@ func (l *liveTimeline) command(decide func(daemonset.Snapshot) (control.Change, 
 	s, err = change.ApplyTo(s)
 	require.NoError(l.t, err)
 	l.deploy(func(ds *appsv1.DaemonSet) { *ds = *s.Objects.DaemonSet })
+	for _, p := range change.Pods {
+		l.patchPod(p.Name, p.Patch)
+	}
 	return true
 }
 
@@ -103,11 +106,15 @@ func (l *liveTimeline) passUntil(limit time.Duration, done func() bool) {
 	for end := l.now.Add(limit); ; {
 		l.watch()
 		l.runDaemons()
+		if l.hasCome(l.gateWake) {
+			l.gateWake = time.Time{}
+			l.runGate()
+		}
 		l.runPrograms()
 		if done() || !l.now.Before(end) {
 			return
 		}
-		next := earlier(end, earlier(l.wake, l.stockWake))
+		next := earlier(earlier(end, l.gateWake), earlier(l.wake, l.stockWake))
 		for i := range l.daemons {
 			next = earlier(next, l.daemons[i].due)
 		}
@@ -176,7 +183,7 @@ func (l *liveTimeline) syncProgram() {
 }
 
 func (l *liveTimeline) carryOut(plan *daemonset.Plan, conditions []appsv1.DaemonSetCondition) {
-	if len(plan.Claims)+len(plan.Relabels)+len(plan.Pulls)+len(plan.Requests)+len(plan.Updates) > 0 {
+	if len(plan.Claims)+len(plan.Relabels) > 0 {
 		panic("a live timeline cannot apply this plan")
 	}
 	for _, c := range plan.Revisions {
@@ -185,18 +192,32 @@ func (l *liveTimeline) carryOut(plan *daemonset.Plan, conditions []appsv1.Daemon
 		}
 	}
 	storeRevisions(l.planner, plan.Revisions)
-	for _, c := range plan.Creates {
-		l.admit(plan.Pod(c), c.Node)
-	}
-	for _, d := range plan.Deletes {
-		l.terminate(l.daemonOn(d.Node))
-	}
+	l.writePods(plan)
 	l.writeStatus(plan.Status, conditions)
 	if plan.Rollback != nil {
 		var old appsv1.DaemonSet
 		require.NoError(l.t, json.Unmarshal(plan.Rollback.Revision.Data.Raw, &old))
 		l.deploy(func(ds *appsv1.DaemonSet) { ds.Spec.Template = old.Spec.Template })
 		l.rollback = true
+	}
+}
+
+func (l *liveTimeline) writePods(plan *daemonset.Plan) {
+	for _, c := range plan.Creates {
+		l.admit(plan.Pod(c), c.Node)
+	}
+	for _, d := range plan.Deletes {
+		l.terminate(l.daemonOf(d.Pod.Name))
+	}
+	for _, p := range plan.Pulls {
+		l.admit(p.Pod.DeepCopy(), p.Node)
+	}
+	for _, r := range plan.Requests {
+		l.hasGate = true
+		l.patchPod(r.Pod.Name, r.Patch)
+	}
+	for _, u := range plan.Updates {
+		l.patchPod(u.Pod.Name, u.Patch)
 	}
 }
 
