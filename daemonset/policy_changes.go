@@ -31,22 +31,20 @@ func (a *attempt) markAffected(old, r *rollout.Record) {
 
 // sameForAllNodes reports whether two records agree in the fields that affect all nodes, and not only those that they list.
 func sameForAllNodes(a, b *rollout.Record) bool {
-	type shared struct {
-		attempt                                                int64
-		passed                                                 int
-		started, opened, disturbed, recovered, retried         time.Time
-		stable, previous                                       string
-		promoted, staleApproval, keepStable, failed, pullsFull bool
-		undoing, returning, proven                             bool
+	hasFailed := func(r *rollout.Record) bool { return len(r.Failed) > 0 }
+	pullsAreFull := func(r *rollout.Record) bool { return len(r.PullWaits) >= pulls.MaxWaits }
+	return hasFailed(a) == hasFailed(b) && pullsAreFull(a) == pullsAreFull(b) && sameExceptNodes(*a, *b)
+}
+
+// sameExceptNodes compares two records without the fields about single nodes, which markAffected follows. A field that is missing
+// here only costs time.
+func sameExceptNodes(a, b rollout.Record) bool {
+	for _, r := range [...]*rollout.Record{&a, &b} {
+		r.Chosen, r.Pools, r.Baked, r.Early, r.PodRemoved = nil, nil, nil, nil, nil
+		r.Failed, r.Failures, r.Sick, r.Suspects, r.Tolerated, r.Unsteady = nil, nil, nil, nil, nil, nil
+		r.Awaited, r.PullWaits, r.LastAwaited = nil, nil, time.Time{}
 	}
-	of := func(r *rollout.Record) shared {
-		return shared{
-			r.Attempt, r.Passed, r.Started.UTC(), r.Opened.UTC(), r.Disturbed.UTC(), r.Recovered.UTC(), r.RetriedAt.UTC(), r.Stable, r.Previous,
-			r.Promoted, r.StaleApproval, r.KeepStable, len(r.Failed) > 0, len(r.PullWaits) >= pulls.MaxWaits, r.Undoing, r.ReturnFrom != "", r.Proven,
-		}
-	}
-	return of(a) == of(b) && slices.Equal(a.Rejected, b.Rejected) && slices.Equal(a.UndoneOn, b.UndoneOn) &&
-		slices.EqualFunc(a.Outages, b.Outages, time.Time.Equal)
+	return a.Equal(&b)
 }
 
 // markDigests marks the nodes that have one of the digests. Two nodes can have the same.

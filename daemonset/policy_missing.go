@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/daemonplan/daemonplan/internal/pulls"
+	"github.com/daemonplan/daemonplan/internal/recordmarks"
 	"github.com/daemonplan/daemonplan/placement"
 	"github.com/daemonplan/daemonplan/rollout"
 )
@@ -29,7 +30,7 @@ const maxMissing = 100
 // findMissing returns Record.Awaited for a new attempt: the nodes that lack their pod, although no release has taken it.
 // Only their next minute shows whether the create keeps failing, or the pod was deleted a moment ago.
 func (a *attempt) findMissing(r *rollout.Record) map[string]time.Time {
-	if r.Stable == "" || r.Started.IsZero() { // nothing came before this attempt
+	if r.Stable == "" || recordmarks.IsUnstored(r.Started) { // nothing came before this attempt
 		return nil
 	}
 	var missing map[string]time.Time
@@ -42,15 +43,14 @@ func (a *attempt) findMissing(r *rollout.Record) map[string]time.Time {
 		if missing == nil {
 			missing = map[string]time.Time{}
 		}
-		missing[n.name] = r.Started.Add(-time.Second)
+		missing[n.name] = recordmarks.MissingBefore(r.Started)
 	}
 	return missing
 }
 
 // awaitedBefore reports whether a node has been without its pod since before the attempt of a record.
 func awaitedBefore(r *rollout.Record, node string) bool {
-	since, listed := r.Awaited[node]
-	return listed && since.Before(r.Started)
+	return recordmarks.WasMissingBefore(r.Awaited, node, r.Started)
 }
 
 // releaseCanHaveTakenPods reports whether an unfinished release can have deleted pods before a new attempt. Excusing their nodes

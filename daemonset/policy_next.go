@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/daemonplan/daemonplan/daemonset/internal/advice"
+	"github.com/daemonplan/daemonplan/internal/recordmarks"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -63,7 +64,7 @@ func (a *attempt) firstRecord() rollout.Record {
 		r = a.newRecord(&r)
 	}
 	if a.returnBecomesUndo() && a.outdated > 0 { // the pods of other releases follow now
-		r.Undoing = true
+		r.Undoing, r.Opened = true, planTime(a.now).Truncate(time.Second)
 	}
 	r.ReturnFrom, r.Unwatched = "", false
 	if a.ds.restoresStable {
@@ -169,7 +170,7 @@ func (a *attempt) storeRecord(plan *Plan) {
 	a.noteReleases(&r)
 	if a.givesUp && a.keepsSpec() && a.hasTrustedRelease(&r) {
 		// The release has worked, so its restart has failed for another reason, such as a bad ConfigMap. The next one may try again.
-		r.RejectedReleases[a.revision.Hash] = 0
+		r.RejectedReleases[a.revision.Hash] = recordmarks.OnlyThisRevision
 	}
 	a.next = r
 	a.planRecord(plan, &a.next)

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/daemonplan/daemonplan/daemonset/internal/revisiondata"
+	"github.com/daemonplan/daemonplan/internal/recordmarks"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -135,7 +136,7 @@ func (a *attempt) rejectionOf(hash string) string {
 
 func isRejectedAlone(r *rollout.Record, hash string) bool {
 	release, listed := r.RejectedReleases[hash]
-	return listed && release == 0
+	return listed && release == recordmarks.OnlyThisRevision
 }
 
 // rejectedHash returns the rejected revision that the template of the DaemonSet counts as; empty if there is none.
@@ -160,7 +161,7 @@ func (a *attempt) noteReleases(r *rollout.Record) {
 	releases := map[string]rollout.Digest{}
 	for _, hash := range r.Rejected {
 		if isRejectedAlone(r, hash) {
-			releases[hash] = 0
+			releases[hash] = recordmarks.OnlyThisRevision
 		} else if release := a.releaseOf(hash); release != 0 { // an older program can have left no digest
 			releases[hash] = release
 		}

@@ -36,8 +36,18 @@ func (s *observed) isLeftOutAfterUpdate() bool {
 		return false
 	case rules.MaxFailed == nil || rules.MaxFailed.Pods > 1: // the node can have failed during the update, beyond the tolerance
 		return false
+	case !s.joinedInAttempt() && !s.failedLate(): // the release became stable just before its last pods failed
+		return false
 	case s.isDown():
 		return rules.SkipDown
 	}
 	return s.toleratesSickness()
+}
+
+// failedLate reports whether the updated pod was proven when it or its node began to fail.
+func (s *observed) failedLate() bool {
+	if s.isDown() {
+		return s.wentDownLate()
+	}
+	return s.failsSince().Sub(UpdatedAt(s.updated.Object))/provenDeadlines >= s.deadline()
 }

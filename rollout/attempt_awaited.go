@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/daemonplan/daemonplan/internal/pulls"
+	"github.com/daemonplan/daemonplan/internal/recordmarks"
 )
 
 // This file finds the nodes on which the new pod is not created, for example because of a quota; see Record.Awaited.
@@ -59,8 +60,7 @@ func (s *observed) lackedPodBefore() bool {
 
 // awaitedBefore reports whether Record.Awaited lists a node with a time before the attempt.
 func (r *Record) awaitedBefore(node string) bool {
-	since, listed := r.Awaited[node]
-	return listed && since.Before(r.Started)
+	return recordmarks.WasMissingBefore(r.Awaited, node, r.Started)
 }
 
 // isCreateLate reports whether the node has waited too long for the creation of its pod.

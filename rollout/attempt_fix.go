@@ -3,29 +3,36 @@ package rollout
 import (
 	"time"
 
-	"github.com/daemonplan/daemonplan/internal/kube"
+	"github.com/daemonplan/daemonplan/internal/recordmarks"
 )
 
 // A broken old pod has nothing to lose, and a bake or an approval can take days. Such a pod therefore gets the fix before its stage,
 // whatever has broken it. It waits at first, because the fix can do worse, such as take its node down.
 
-// fixDue returns from when the broken pod of the node can get the fix: when the attempt is two deadlines old. With a short bake,
-// the stage has passed by then. The time is zero if the node must wait for its stage.
-func (s *observed) fixDue() time.Time {
-	started := s.attempt.Record.Started
-	if !s.oldBroken || s.attempt.Rules.MaxFailed == nil || started.IsZero() {
+// fixDue returns from when broken pods can get the fix: when the attempt is two deadlines old. Zero means never.
+func (a *Attempt) fixDue() time.Time {
+	if a.Rules.MaxFailed == nil || recordmarks.IsUnstored(a.Record.Started) {
 		return time.Time{}
 	}
-	return started.Add(s.deadline()).Add(s.deadline())
+	return a.Record.Started.Add(a.Rules.deadline()).Add(a.Rules.deadline())
 }
 
-func (s *observed) hasWaitedForFix() bool { return !s.fixDue().IsZero() && s.hasCome(s.fixDue()) }
+func (s *observed) hasWaitedForFix() bool {
+	due := s.attempt.fixDue()
+	return !due.IsZero() && s.hasCome(due)
+}
+
+// isWorthGoingEarly is false if the bake ends before a single repair would, as a bake of two deadlines does.
+func (t *Totals) isWorthGoingEarly() bool {
+	const usualRepair = time.Minute
+	return !t.fixDue.IsZero() && t.bakedAt.Sub(t.fixDue) > usualRepair
+}
 
 // provesFix reports whether the updated pod has baked, or has been ready for a deadline when the broken pods have waited.
 func (s *weighed) provesFix() bool {
 	r := &s.attempt.Record
 	switch {
-	case s.stage == nil, s.attempt.Rules.MaxFailed == nil, r.Started.IsZero(): // no node waits for this answer
+	case s.stage == nil, s.attempt.fixDue().IsZero(): // no node waits for this answer
 		return false
 	case s.evidence != worksReached || s.updated == nil:
 		return false
@@ -48,7 +55,9 @@ func (t *Totals) canRepairDamage(wait Reason) bool {
 	switch {
 	case wait != CanaryIncomplete && wait != LowerRanksFirst: // the update has stopped, for example with CanariesLost
 		return false
-	case t.selected > 0, t.nodes.count(disruptedNodes) > t.nodes.count(disruptedSickNodes): // the last repair has yet to work
+	case t.selected > 0, t.nodes.count(unexcusedDisruptions) > 0, t.nodes.count(failingSuspects) > 0: // the last repair has yet to work
+		return false
+	case t.nodes.onlyBakes() && !t.isWorthGoingEarly():
 		return false
 	case t.nodes.againstRelease() > 0: // also below Rules.MaxFailed, and between two crashes
 		return false
@@ -57,13 +66,12 @@ func (t *Totals) canRepairDamage(wait Reason) bool {
 }
 
 // endOfWait returns until when the node waits for a stage that only bakes. Zero means that the time is unknown.
-func (u *NodeUpdate) endOfWait(bakedAt time.Time) time.Time {
-	switch u.Limit {
-	case limitDamaged: // it depends on the canary, and on the repairs before this one
+func (t *Totals) endOfWait(u *NodeUpdate) time.Time {
+	switch {
+	case !u.Limit.isEarly(), !t.isWorthGoingEarly():
+		return t.bakedAt
+	case u.Limit == limitDamaged: // it depends on the canary, and on the repairs before this one
 		return time.Time{}
-	case LimitEarly:
-		return kube.Earlier(bakedAt, u.result().fixDue)
-	default:
-		return bakedAt
 	}
+	return t.fixDue
 }

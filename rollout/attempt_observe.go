@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/daemonplan/daemonplan/internal/kube"
+	"github.com/daemonplan/daemonplan/internal/recordmarks"
 )
 
 // observed is what the objects and the record say about one node, whoever is to blame for it. Only observe sets its fields,
@@ -103,7 +104,7 @@ func (s *observed) lostPodUnrecorded() bool {
 	switch {
 	case s.Role != OnlyStable || len(s.Pods) > 0:
 		return false
-	case len(removed) >= maxListed: // a full list stands for all such nodes
+	case len(removed) >= recordmarks.AllPodsRemoved:
 		return false
 	}
 	return !inSet(removed, s.digest)
@@ -231,7 +232,7 @@ func (s *observed) downBeforeItsPodRan() bool {
 	switch {
 	case s.works() || s.updated == nil:
 		return false
-	case r.Started.IsZero(): // without a record, the stage seems to have opened just now, and every pod would look early
+	case recordmarks.IsUnstored(r.Started): // without a record, the stage seems to have opened just now, and every pod would look early
 		return false
 	case hasRun(s.updated.Object): // the pod can have taken the node down
 		return false

@@ -1,6 +1,10 @@
 package rollout
 
-import "time"
+import (
+	"time"
+
+	"github.com/daemonplan/daemonplan/internal/recordmarks"
+)
 
 // This file finds outages in which pods fail on working nodes. A pod that crashes again and again does not show since when.
 // Record.Disturbed therefore has the beginning of such an outage while it lasts, and Record.Recovered has its end.
@@ -42,7 +46,7 @@ func (s *observed) canWitness() bool {
 	switch {
 	case !s.countsFailures() || !s.onTrial: // there is no blame to take from the revision
 		return false
-	case s.attempt.Record.Started.IsZero(): // no record could remember when the outage began
+	case recordmarks.IsUnstored(s.attempt.Record.Started): // no record could remember when the outage began
 		return false
 	case !s.worksUntouched(): // the node or the new pod can be the cause
 		return false

@@ -28,6 +28,23 @@ const OrderAnnotation = "daemonplan.dev/order"
 
 // Record is what a rollout remembers, because a cluster removes evidence: an autoscaler deletes a broken node, for example.
 // Callers must store the next record before a node starts to update. Lists of nodes are sorted.
+//
+// The fields form six groups, by how long they last. Their order in the struct is that of the stored JSON.
+//
+//   - Releases, which each attempt inherits: Stable, Previous, StableRelease, PreviousRelease, Rejected, RejectedReleases, Release, Orders.
+//     Package daemonset writes them after an order or a rollback. [Totals.Advance] only makes a revision stable.
+//   - The last failure, until the next release: Undone, UndoneOn, Cause.
+//     Package daemonset writes them.
+//   - Broken nodes, until they work, also in later attempts: Sick, Suspects.
+//     Package daemonset fills them when an attempt begins, and Advance keeps them up to date.
+//   - What kind of attempt this is, until the next one: Version, Attempt, Started, Undoing, ReturnFrom, Unwatched, Retried, RetriedAt,
+//     Stages, StaleApproval, KeepStable.
+//     Package daemonset writes them before it evaluates the nodes. Advance only ends an undo.
+//   - Progress and evidence, at most until the next attempt: Passed, Opened, HadNodes, NoneWaited, Chosen, Pools, Baked, PodRemoved,
+//     Failed, Failures, Tolerated, Outages, Unsteady, Disturbed, Recovered, Promoted, Proven.
+//     Advance writes them from what the nodes show. Package daemonset only resets some, as in a retry.
+//   - Planned creates, until their pods exist: Early, Awaited, LastAwaited, PullWaits, SkipPulls.
+//     Package daemonset writes them from the plan. Advance only removes the early nodes that have a pod.
 type Record struct {
 	Version int       `json:"version"`
 	Attempt int64     `json:"attempt"`          // the number of the revision, which rises when its template returns
@@ -57,7 +74,7 @@ type Record struct {
 
 	Stages Digest    `json:"stages"`           // of Rules.Stages
 	Passed int       `json:"passed,omitempty"` // the number of passed stages
-	Opened time.Time `json:"opened,omitzero"`  // when the open stage began
+	Opened time.Time `json:"opened,omitzero"`  // when the open stage or the undo began
 
 	HadNodes   bool `json:"hadNodes,omitempty"`   // the attempt has had an eligible node; only while it can go back
 	NoneWaited bool `json:"noneWaited,omitempty"` // no node has waited for the open stage, so the revision needs no approval
@@ -77,7 +94,7 @@ type Record struct {
 	Suspects  []Digest             `json:"suspects,omitempty"`  // nodes that a release or an undo can have broken, until they work or turn out to be the cause
 	Tolerated []Digest             `json:"tolerated,omitempty"` // failing nodes within Rules.Tolerate, including removed nodes
 	Outages   []time.Time          `json:"outages,omitempty"`   // when many nodes went down together
-	Unsteady  map[Digest]time.Time `json:"unsteady,omitempty"`  // when a pod became ready again or blocked the update, until it works steadily
+	Unsteady  map[Digest]time.Time `json:"unsteady,omitempty"`  // when a pod was first seen to fail or to become ready again, until it works steadily
 
 	Disturbed time.Time `json:"disturbed,omitzero"` // since when many old pods fail; the update waits meanwhile
 	Recovered time.Time `json:"recovered,omitzero"` // when that last ended
@@ -97,7 +114,7 @@ type Record struct {
 // does not fit is not excused, so the update stops earlier.
 const (
 	maxSick     = 5000 // of Sick
-	maxListed   = 2000 // of Baked, Suspects, Tolerated and PodRemoved each, and of Failed unless FailureLimit.Pods is more
+	maxListed   = 2000 // of Baked, Suspects and Tolerated each, and of Failed unless FailureLimit.Pods is more
 	maxUnsteady = 200  // of Unsteady
 	maxAwaited  = 200  // of Awaited, which contains whole names
 	maxFailures = 10   // of Failures

@@ -1,6 +1,9 @@
 package rollout
 
-import "github.com/daemonplan/daemonplan/internal/kube"
+import (
+	"github.com/daemonplan/daemonplan/internal/kube"
+	"github.com/daemonplan/daemonplan/internal/recordmarks"
+)
 
 // An outage makes working nodes look sick, which would excuse a bad release there, and leave a good one without witnesses.
 // This file tells the two apart, whether the outage begins during the attempt or before it.
@@ -25,7 +28,7 @@ func (s *observed) mayRecover() bool {
 		return false
 	case !hasRun(s.outdated.Object), s.isSuspect(): // no backend is the cause
 		return false
-	case s.attempt.Record.Started.IsZero(): // no record could end the wait
+	case recordmarks.IsUnstored(s.attempt.Record.Started): // no record could end the wait
 		return false
 	}
 	began := kube.Earlier(ReadyChanged(s.outdated.Object), s.attempt.Record.Started)

@@ -8,6 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/daemonplan/daemonplan/internal/kube"
+	"github.com/daemonplan/daemonplan/internal/recordmarks"
 )
 
 // The oldest pod of a release shows a slow fault first, such as a leak, and at that moment it looks like one bad node.
@@ -32,7 +33,7 @@ func (r *Rules) needsPerson() bool { return r.Approval != nil || r.Analysis }
 
 // lifetime says how long the release has worked on a node. A pod that works again after a restart is a survivor, and has a setback.
 type lifetime struct {
-	runsSince time.Time     // zero unless the node is in the set survivors
+	runsSince time.Time     // zero unless the updated pod works
 	failedAt  time.Duration // see ageAtFailure
 	setback   setback       // what the update waits for; usually zero
 }
@@ -60,7 +61,16 @@ func (s *weighed) lifetime() (l lifetime) {
 	return l
 }
 
-// survives reports whether the attempt has put a pod on the node, and both work.
+// hasFreshPod reports whether the updated pod came after the user deployed its template. An older one has its image and Secrets already.
+func (s *observed) hasFreshPod() bool {
+	deployed := s.attempt.Record.Started
+	if s.attempt.Record.Undoing { // the attempt can have begun as an automatic return
+		deployed = s.attempt.Record.Opened
+	}
+	return !UpdatedAt(s.updated.Object).Before(deployed)
+}
+
+// survives reports whether a reached node and its updated pod work.
 func (s *weighed) survives() bool {
 	if s.evidence.isAgainst() || s.evidence.isExcuse() { // a pod can be ready between two crashes
 		return false
@@ -196,7 +206,7 @@ func (t *Totals) findSurvivalWait(in *Input) (longest survivalWait) {
 // and an autoscaler removes a node that is down.
 func (t *Totals) hasLostFirstPods(a *Attempt, oldest time.Time) bool {
 	switch r := &a.Record; {
-	case r.Passed == 0, r.Started.IsZero(): // the stage waits for another canary, or no record says when it passed
+	case r.Passed == 0, recordmarks.IsUnstored(r.Started): // the stage waits for another canary, or no record says when it passed
 		return false
 	case t.nodes.count(podsOfPassedStages) == 0:
 		return true

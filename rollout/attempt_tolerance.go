@@ -83,8 +83,10 @@ func (s *weighed) needsSurvivor() bool {
 		return false
 	case s.updated == nil, s.isReplaceable(): // the failure says nothing about the template
 		return false
+	case !s.exists(), s.joinedInAttempt(): // a new node can get the template long before the canary does
+		return false
 	}
-	return s.hasTurn && s.exists() && !s.joinedInAttempt() // any other node can get the template before the canary does
+	return s.hasTurn || hasWrongImage(s.updated.Object) // so can a node that loses its pod, but a missing image must not free the budget
 }
 
 // survivorsExcuse reports whether other pods have outlived the tolerable failures, or the update can wait for that.

@@ -28,12 +28,9 @@ func (s *weighed) testsUndo() bool {
 	return s.isWithinDeadline(UpdatedAt(s.updated.Object)) // without a readiness probe, a pod is available until its first crash
 }
 
-// hasFreshProof reports whether the node shows that a new pod can work. A pod of an earlier attempt has its image and Secrets already.
+// hasFreshProof reports whether the node shows that a new pod can work.
 func (s *weighed) hasFreshProof() bool {
-	if s.evidence != worksReached || s.updated == nil {
-		return false
-	}
-	return !UpdatedAt(s.updated.Object).Before(s.attempt.Record.Started)
+	return s.evidence == worksReached && s.updated != nil && s.hasFreshPod()
 }
 
 // repairLimit returns the limit for a node that needs a repair. A repair is risky if the outdated pod would probably recover.

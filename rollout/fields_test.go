@@ -3,11 +3,14 @@ package rollout_test
 import (
 	"errors"
 	"iter"
+	"os"
 	"reflect"
+	"regexp"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/daemonplan/daemonplan/rollout"
@@ -94,4 +97,17 @@ func fill(v reflect.Value) {
 			fill(v.Field(i))
 		}
 	}
+}
+
+func TestEachFieldOfTheRecordIsInOneGroup(t *testing.T) {
+	source, err := os.ReadFile("attempt_record.go")
+	require.NoError(t, err)
+	var grouped, fields []string
+	for _, group := range regexp.MustCompile(`//   - [^:]*:([^.]*)`).FindAllStringSubmatch(string(source), -1) {
+		grouped = append(grouped, regexp.MustCompile(`\w+`).FindAllString(group[1], -1)...)
+	}
+	for field := range withOneField[rollout.Record]() {
+		fields = append(fields, field)
+	}
+	assert.ElementsMatch(t, fields, grouped, "the comment of Record")
 }

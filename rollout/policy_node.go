@@ -22,7 +22,6 @@ type policyResult struct {
 	why            Reason // the node is left out, needs help or fails
 	loss           loss
 	lifetime       lifetime
-	fixDue         time.Time // see observed.fixDue
 	recheck        time.Time // when an answer changes by itself; zero means never
 }
 

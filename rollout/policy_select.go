@@ -32,7 +32,7 @@ func (t *Totals) readPace(in *Input) {
 	}
 	if in.Attempt != nil {
 		t.stopIfFailed(in.Attempt)
-		t.survival = t.findSurvivalWait(in)
+		t.survival, t.fixDue = t.findSurvivalWait(in), in.Attempt.fixDue()
 	}
 }
 
@@ -109,7 +109,7 @@ func (t *Totals) until(u *NodeUpdate, reason Reason) time.Time {
 	case !u.Limit.isBeforeTurn():
 		return t.pendingUntil(u.Terms().Rank)
 	case t.nodes.onlyBakes() && t.nodes.byStanding[memberWithoutVerdict] == 0:
-		return u.endOfWait(t.bakedAt)
+		return t.endOfWait(u)
 	}
 	return time.Time{}
 }

@@ -235,16 +235,20 @@ func (k *checker) mustSuspectPod(s *site) bool {
 		!k.canBeOverdue(s) && !k.failsAnalysis(s)
 }
 
-// saysOutage reports whether the status says that the cause of a problem is unclear.
 // neverWorkedInOutage reports whether the new pod can share an outage, and has not been ready in its first two deadlines.
 func (k *checker) neverWorkedInOutage(s *site) bool {
 	return k.canShare(s) && count(s.pods, func(p *pod) bool { return p.template == k.current && !p.ready && k.now-p.since >= 2*k.deadline-2 }) > 0
 }
 
-func (k *checker) saysOutage() bool { return k.account.Reason == "CauseUnclear" }
+// saysOutage reports whether the status says that old pods or a node can be the cause of a problem.
+func (k *checker) saysOutage() bool { return k.account.Reason == "CauseUnclear" && !k.saysSetback() }
 
 // checkOutage checks that the update waits only as long as pods give it a cause, and that nothing moves on meanwhile.
 func (k *checker) checkOutage() {
+	if k.saw("a wait for a survivor", k.saysSetback()) {
+		k.check(k.canAwaitSurvivor() && !k.account.WayBack, "5: a wait for a survivor without a failure")
+	}
+	k.saw("a failure that no pod has outlived", count(k.sites, k.mustAwaitSurvivor) > 0)
 	if !k.saw("CauseUnclear", k.saysOutage()) {
 		return
 	}

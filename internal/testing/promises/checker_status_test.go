@@ -52,6 +52,8 @@ func (k *checker) canLeaveOut(s *site, why rollout.Reason) bool {
 		return untouched || k.stillSick(s) && (k.tolerate != "" || !k.candidate(s))
 	case "Tolerated":
 		return k.tolerate != "" && k.isTolerated(s)
+	case "PodBroken", "NodeLost":
+		return k.isLeftOutAfterUpdate(s)
 	case "NodeNew":
 		broken := k.hadItsTime(s.updated) && !s.updated.ready
 		return passes && !broken && s.node.created > k.start && k.now-s.node.created < k.deadline
@@ -95,15 +97,16 @@ func (k *checker) areMany(nodes int) bool {
 
 // checkDeadEnds checks the phases in which only the user can help.
 func (k *checker) checkDeadEnds() {
-	switch excused := count(k.sites, k.excused); {
+	afterUpdate := count(k.sites, k.isLeftOutAfterUpdate)
+	switch excused := count(k.sites, k.excused) + afterUpdate; {
 	case k.says("ProgressDeadlineExceeded"):
-		overdue := count(k.sites, k.canBeOverdue) + count(k.sites, k.neverWorkedInOutage)
+		overdue := count(k.sites, k.canBeOverdue) + count(k.sites, k.neverWorkedInOutage) + count(k.sites, k.brokeAfterUpdate)
 		k.check(overdue > 0 && len(k.account.NeedHelp) > 0, "ProgressDeadlineExceeded without an overdue node")
 	case k.says("StillBroken"):
 		many := k.saw("the daemon is broken on many nodes", excused > min(2, count(k.sites, k.proves)))
 		inBudget := count(k.sites, func(s *site) bool { return k.excused(s) && (k.tolerate == "" || k.canBeSuspect(s)) })
 		k.check(many || k.account.Stage > 0 || inBudget > 0, "5: StillBroken although few nodes are broken")
-		k.check(len(k.sick.possible)+len(k.tolerated) > 0, "5: StillBroken without a sick node")
+		k.check(len(k.sick.possible)+len(k.tolerated)+afterUpdate > 0, "5: StillBroken without a sick node")
 	case k.says("CanariesLost") && !k.noRecord:
 		harmed := count(k.met, func(name string) bool {
 			s := k.site(name)

@@ -62,6 +62,8 @@ func (k *checker) checkStart(s *site) {
 	if risky {
 		k.saw("a return within the budget", k.returns)
 		k.checkBudgets(s)
+		mustWait := k.saysSetback() || count(k.sites, k.mustAwaitSurvivor) > 0
+		k.check(!mustWait || !k.available(s.outdated), "4: a working pod is replaced before a failure is outlived")
 	}
 	k.check(!k.saysOutage(), "4: a node starts although the status says CauseUnclear")
 	k.check(!k.mustWait(), "4: a node starts while old pods fail")
@@ -170,7 +172,7 @@ func (k *checker) needsNoTurn(s *site) bool {
 		return false
 	}
 	return k.saw("a repair of a node", s.is(notReady)) || k.saw("a broken pod on a held node", s.held) ||
-		k.saw("a broken pod first", count(k.sites, func(o *site) bool { return o.started || k.damaged(o) }) == 0)
+		k.saw("a broken pod first", count(k.sites, func(o *site) bool { return o.started || k.damaged(o) && !k.excused(o) }) == 0)
 }
 
 // awaitsRepair reports whether a pod keeps the node down. An update need not suspect a stable pod, or a ready one that was stable.

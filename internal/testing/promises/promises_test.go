@@ -46,6 +46,7 @@ var cases = []string{
 	"a node that is down before its early pod ran", "a pod that can keep its node down", "a pod that never ran in a shared outage",
 	"an outage before any updated pod", "an outage soon after another", "a witness from before the attempt",
 	"a pod that crashed long before its node went down", "an outage of one node",
+	"a wait for a survivor", "a failure that no pod has outlived", "left out: PodBroken",
 	"left out: Rejected", "a suspect in the budget", "an unready pod that waits for the result of an undo",
 }
 

@@ -69,8 +69,6 @@ type nodePast struct {
 	brokenBy     defect // what broke it first
 	returnFailed bool   // see looksLikeBadNode
 
-	looped, loopedBefore bool // the present pod has been in a crash loop; the same before the last deploy or retry
-
 	sawStalled  bool      // in the life of the present pod
 	silentSince time.Time // since when Stalled is missing; zero if it is not
 }
@@ -107,9 +105,7 @@ func (j *judge) see(now time.Time, s *sight) {
 		return
 	}
 	before := j.sight
-	if j.sight = *s; s.spec != before.spec {
-		j.beginUpdate()
-	}
+	j.sight = *s
 	for i := range j.nodes {
 		j.followEnd(i, &before.pods[i])
 		j.followPod(i, &before.pods[i])
@@ -121,12 +117,6 @@ func (j *judge) see(now time.Time, s *sight) {
 	}
 	j.noteProven()
 	track(&j.workSince, now, s.allWork() && !s.pullFails)
-}
-
-func (j *judge) beginUpdate() {
-	for i := range j.nodes {
-		j.nodes[i].loopedBefore = j.nodes[i].looped
-	}
 }
 
 // track notes since when something is true.
@@ -178,16 +168,10 @@ func (j *judge) followEnd(i int, before *podTruth) {
 
 func (j *judge) followPod(i int, before *podTruth) {
 	n, p := &j.nodes[i], &j.pods[i]
-	switch {
-	case p.name != "" && p.name != before.name:
-		if n.replaced.loops && n.loopedBefore { // the daemon crashed there before this template was deployed, and still did
-			n.brokenBy = cmp.Or(n.brokenBy, ofMishap)
-		}
-		n.sawStalled, n.silentSince, n.looped, n.loopedBefore = false, time.Time{}, false, false
+	if p.name != "" && p.name != before.name {
+		n.sawStalled, n.silentSince = false, time.Time{}
 		j.checkTemplate(n, p.version)
 		j.checkBudget(n, p)
-	case p.loops:
-		n.looped = true
 	}
 	if n.brokenBy = cmp.Or(n.brokenBy, p.defect); p.works() {
 		n.brokenBy, n.returnFailed = noDefect, false
@@ -291,7 +275,6 @@ func (j *judge) userRetries() {
 		image = j.refusals[len(j.refusals)-1].version.image
 	}
 	j.refusals = slices.DeleteFunc(slices.Clone(j.refusals), func(r refusal) bool { return r.version.image == image })
-	j.beginUpdate()
 	j.noteProven()
 }
 

@@ -31,8 +31,6 @@ func TestJudge(t *testing.T) {
 		{"one without the policy", "policy=off spec=v2 0=[v2] policy=on 1=[v2]", withinBudget},
 		{"broken before", "break spec=v2 0=[v2] 1=[v2]", none},
 		{"broken and healed before", "break 0=v1 spec=v2 0=[v2] 1=[v2]", withinBudget},
-		{"crash loop before", "loop spec=v2 0=[v2] 1=[v2]", none},
-		{"crash loop since", "spec=v2 loop 0=[v2] 1=[v2]", withinBudget},
 		{"restarted before", "crash spec=v2 0=[v2] 1=[v2]", withinBudget},
 		{"one more after a failed return", returnFailed + "spec=v3 1=[v3]", none},
 		{"two more after a failed return", returnFailed + "spec=v3 1=[v3] 2=[v3]", withinBudget},
@@ -94,7 +92,6 @@ func (h *hearing) play(word string) {
 		"phase":    func() { h.phase, h.stalled, h.rolledOut = value, false, value == "Complete" },
 		"stalled":  func() { h.phase, h.stalled = value, true },
 		"crash":    func() { h.pods[0].ready = false },
-		"loop":     func() { h.pods[0].ready, h.pods[0].loops = false, true },
 		"break":    func() { h.pods[0].ready, h.pods[0].defect = false, ofMishap },
 		"wait":     func() { h.now = h.now.Add(aWhile) },
 	}

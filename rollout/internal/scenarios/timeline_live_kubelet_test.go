@@ -48,7 +48,6 @@ type podTruth struct {
 	version                     version
 	defect                      defect
 	started, ready, terminating bool
-	loops                       bool // it waits after a repeated crash
 	noImage                     bool
 }
 
@@ -196,7 +195,6 @@ func (l *liveTimeline) endPull(d *daemon) {
 
 func (l *liveTimeline) start(d *daemon) {
 	c := &d.container
-	d.loops = false
 	if c.State.Terminated != nil {
 		c.LastTerminationState = c.State
 	}
@@ -227,7 +225,6 @@ func (l *liveTimeline) crash(d *daemon) {
 		c.LastTerminationState, c.State = c.State, waitsFor("CrashLoopBackOff")
 	}
 	d.ready, d.due = false, l.now.Add(backOff(d.failures))
-	d.loops = d.failures > 0
 	d.failures++
 	l.report(d)
 }
