@@ -238,6 +238,8 @@ func (s *observed) downBeforeItsPodRan() bool {
 		return false
 	case !s.hasTurn:
 		return true
+	case !s.onTrial && r.Passed == 0: // an undo has no stages
+		return UpdatedAt(s.updated.Object).Before(r.Started)
 	case UpdatedAt(s.updated.Object).Before(r.Opened): // its turn came only afterwards
 		return true
 	}

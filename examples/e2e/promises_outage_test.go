@@ -32,6 +32,7 @@ const (
 func outageScenarios() []policyScenario {
 	return []policyScenario{
 		{"outage-of-backend", 4, outageOfBackend},
+		{"outage-begins-with-old-pods", 6, outageBeginsWithOldPods},
 		{"outage-only-of-canary", 4, func(s policyFixture) {
 			s.crashSettledCanary()
 			s.replaceInPolicy("5m", "2s")
@@ -70,7 +71,13 @@ func outageOfBackend(s policyFixture) {
 	s.waitUntilIdle() // longer than the deadline
 	s.waitWhileNotRejected("Old and new pods have failed for too long")
 	assert.Equal(s.t, "v1:3 v2:1", s.versions())
+	s.endOutage(pods)
+}
 
+// endOutage lets all pods recover while the deadline is short, and then requires the end of the update.
+func (s policyFixture) endOutage(pods map[string]corev1.Pod) {
+	s.t.Helper()
+	nodes := len(pods)
 	for _, node := range slices.Sorted(maps.Keys(pods)) { // the canary is first, so that a slow machine cannot fail it
 		s.setRestarts(pods[node], 2, corev1.ConditionTrue)
 	}
@@ -82,7 +89,29 @@ func outageOfBackend(s policyFixture) {
 		_, err := s.client.CoreV1().Pods(s.ns).Patch(s.ctx, pod.Name, types.StrategicMergePatchType, longAgo, metav1.PatchOptions{}, "status")
 		require.NoError(s.t, err)
 	}
-	s.requireCompletion(4)
+	s.requireCompletion(nodes)
+}
+
+// outageBeginsWithOldPods lets the program see each pod fail by itself, and the canary last.
+func outageBeginsWithOldPods(s policyFixture) {
+	s.install(bakingPolicy)
+	s.ageNodes()
+	s.change(image("v2"))
+	s.waitForMessage(steer.CanaryIncomplete, "baking until")
+	pods := s.pods()
+	time.Sleep(time.Until(pods[s.node(0)].CreationTimestamp.Add(settledAge)))
+	s.setRestarts(pods[s.node(5)], 2, corev1.ConditionFalse)
+	s.waitWhileNotRejected("(Sick")
+	s.setRestarts(pods[s.node(4)], 2, corev1.ConditionFalse)
+	s.waitWhileNotRejected("Old pods have begun to fail")
+	for i := 3; i >= 0; i-- {
+		s.setRestarts(pods[s.node(i)], 2, corev1.ConditionFalse)
+	}
+	s.waitUntilIdle()
+	s.waitWhileNotRejected("Old pods have begun to fail")
+	assert.Equal(s.t, "v1:5 v2:1", s.versions())
+	s.replaceInPolicy("5m", "2s")
+	s.endOutage(pods)
 }
 
 func outageOfCanaryNode(s policyFixture) {

@@ -61,6 +61,8 @@ func TestBadReleasesStop(t *testing.T) {
 		{why: "a dead canary is a failure", give: killsNode, rule: recommended, wantAtMost: 5},
 		{why: "at most the budget", give: onePool, rule: recommended, wantAtMost: 10},
 		{why: "at most the budget", give: fewNodes, rule: recommended, wantAtMost: 10},
+		{why: "a rollback saves the first batches", give: killsAfterBake, rule: recommended, wantAtMost: 25},
+		{why: "the batches before the canary fails", give: crashesAfterBake, rule: recommended, wantAtMost: 55},
 		{why: "without a rollback, new nodes get the release", give: lateCrash, rule: steered, wantAtMost: 10},
 	} {
 		s := scenario{profile: spot, size: 100, rule: test.rule, release: test.give}

@@ -49,6 +49,9 @@ var (
 	networkFlapsPool = release{name: "network-flaps-pool", breaks: firstPool, earliest: step, latest: 3 * time.Minute, network: untilRestart}
 	goodNetwork      = release{name: "good-network", network: untilRestart}
 
+	killsAfterBake   = release{name: "kills-after-bake", breaks: everyNode, earliest: 11 * time.Minute, latest: 15 * time.Minute, killsNode: true}
+	crashesAfterBake = release{name: "crashes-after-bake", breaks: everyNode, earliest: 11 * time.Minute, latest: 15 * time.Minute}
+
 	releases = []release{good, crash, lateCrash, killsNode, onePool, fewNodes}
 )
 
@@ -61,8 +64,8 @@ var disguised = []release{
 	{name: "late-crash-pool", breaks: firstPool, earliest: step, latest: 3 * time.Minute}, // the same without its disguise
 	{name: "kills-pool", breaks: firstPool, earliest: 10 * time.Second, latest: 3 * time.Minute, killsNode: true},
 	{name: "kills-late", breaks: everyNode, earliest: 6 * time.Minute, latest: 9 * time.Minute, killsNode: true},
-	{name: "kills-after-bake", breaks: everyNode, earliest: 11 * time.Minute, latest: 15 * time.Minute, killsNode: true},
-	{name: "crashes-after-bake", breaks: everyNode, earliest: 11 * time.Minute, latest: 15 * time.Minute},
+	killsAfterBake,
+	crashesAfterBake,
 	{name: "too-large", breaks: everyNode, pullError: noSpace},
 	noImage,
 	{name: "no-image-pool", breaks: firstPool, pullError: noPlatform},

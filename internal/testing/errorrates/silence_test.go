@@ -3,13 +3,16 @@ package errorrates_test
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
+	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	corev1 "k8s.io/api/core/v1"
 )
 
-// This file checks in each cell and each noisy trial that no wait is both silent and without an end. It reads only what a user sees.
+// This file checks in each cell and each noisy trial that no wait is both silent and without an end. That is promise 8 of docs/limits.md.
 
 // longestSilence is two deadlines, and the time that a fault needs to show on all nodes.
 const longestSilence = 12 * time.Minute
@@ -39,13 +42,13 @@ func (t *trial) checkSilence() {
 
 var statedTime = regexp.MustCompile(`until (\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ)`)
 
-// explainsWait reports whether the update has ended or is Stalled, or waits for a stated time or for its user.
+// explainsWait reports whether the update has ended or is Stalled, or waits for a stated time, its user or a node that is down.
 func (t *trial) explainsWait() bool {
 	c := condition(t.ds, "Reconciling")
 	switch {
 	case t.reportsEnd(), condition(t.ds, "Stalled").Status == corev1.ConditionTrue:
 		return true
-	case c.Reason == "AwaitingApproval", strings.Contains(c.Message, "so repair the cause"):
+	case c.Reason == "AwaitingApproval", strings.Contains(c.Message, "so repair the cause"), t.namesDownNode(c.Message):
 		return true
 	}
 	match := statedTime.FindStringSubmatch(c.Message)
@@ -54,4 +57,21 @@ func (t *trial) explainsWait() bool {
 	}
 	until, err := time.Parse(time.RFC3339, match[1])
 	return err == nil && !until.Before(t.cluster.Now())
+}
+
+var leftOutSentence = regexp.MustCompile(`Nodes that are left out: [^.]*`)
+
+// namesDownNode reports whether a message names a node that is really down. The update does not wait for one that it leaves out.
+func (t *trial) namesDownNode(message string) bool {
+	message = leftOutSentence.ReplaceAllString(message, "")
+	return slices.ContainsFunc(t.nodes, func(n *node) bool { return n.state != up && strings.Contains(message, n.name) })
+}
+
+func TestOnlyANodeThatIsDownExplainsAWait(t *testing.T) {
+	trial := scenario{profile: quiet, size: 2, rule: recommended, release: good}.prepare(t, 0)
+	down, working := trial.nodes[0], trial.nodes[1]
+	down.loseContact()
+	assert.True(t, trial.namesDownNode("These nodes are down: "+down.name+"."))
+	assert.False(t, trial.namesDownNode("These nodes are down: "+working.name+"."))
+	assert.False(t, trial.namesDownNode("Nodes that are left out: "+down.name+" (NodeDown)."))
 }

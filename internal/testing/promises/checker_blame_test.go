@@ -58,6 +58,9 @@ func (k *checker) canBeSuspect(s *site) bool { return slices.Contains(k.sick.sus
 // mustBeSick reports whether a release on trial meets a stable pod that fails by itself.
 func (k *checker) mustBeSick(s *site) bool {
 	hasStablePod := s.live == 1 && s.outdated != nil && s.outdated.hash == k.account.Stable
+	if hasStablePod && s.outdated.since > k.began && k.now-s.outdated.since < minute/2 { // other old pods can still follow
+		return false
+	}
 	return !k.account.WayBack && s.works() && k.wanted(s) && hasStablePod && k.failsAlone(s, s.outdated) && !k.disturbance.isPossible
 }
 

@@ -6,7 +6,13 @@ import "strings"
 
 // saysSetback reports whether the status says that the update waits for a pod to outlive a failure.
 func (k *checker) saysSetback() bool {
-	return k.account.Reason == "CauseUnclear" && strings.Contains(k.account.Message, "The update waits until")
+	switch {
+	case k.account.Reason != "CauseUnclear":
+		return false
+	case k.account.Stalled: // the message is about that
+		return k.canAwaitSurvivor() && !k.disturbance.isPossible
+	}
+	return strings.Contains(k.account.Message, "The update waits until")
 }
 
 // canAwaitSurvivor reports whether a new pod works, and another one has had a failure or can be gone.

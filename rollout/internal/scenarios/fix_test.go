@@ -139,3 +139,37 @@ func TestDamageWaitsWhileANewPodIsReadyBetweenCrashes(t *testing.T) {
 	l.run(20 * time.Minute)
 	require.Empty(t, l.nodesWith("v1"))
 }
+
+func TestCrashingStablePodsGetTheFixBeforeTheirStage(t *testing.T) {
+	for _, fields := range []string{longBake, production + ", approval: manual"} {
+		for _, nodes := range []int{2, 3, 12} {
+			l := newTimeline(t, nodes, 1, fields)
+			l.crashImages("v1")
+			l.run(time.Minute)
+			l.release("v2")
+			l.run(9 * time.Minute)
+			require.Equal(t, 1, l.available())
+			require.Contains(t, l.plan.Rollout.Message, "If this is an urgent fix")
+			l.run(12 * time.Minute)
+			require.Equal(t, nodes, l.available())
+			require.NotContains(t, l.plan.Rollout.Message, "urgent")
+		}
+	}
+}
+
+func TestAdviceForAnUrgentFixWorks(t *testing.T) {
+	l := newTimeline(t, 12, 1, longBake)
+	l.sicken("n11")
+	l.release("v2")
+	l.run(2 * time.Minute)
+	require.NotContains(t, l.plan.Rollout.Message, "urgent", "one sick node is normal")
+
+	l = newTimeline(t, 12, 1, longBake)
+	l.crashImages("v1")
+	l.run(time.Minute)
+	l.release("v2")
+	l.run(2 * time.Minute)
+	l.setPolicy(strings.TrimPrefix(longBake, "canary: {nodes: 1}, bakeTime: 2h, "))
+	l.run(time.Minute)
+	require.Equal(t, 12, l.available())
+}

@@ -43,6 +43,11 @@ func TestEndings(t *testing.T) {
 		{steps: "bad repair! retry", want: "v2 v2 v2 v2 Complete"},
 		{steps: "bad retry", want: "v1 v1 v1 v1 Rejected", steered: "[v2] v1 v1 v1 Rejected"},
 
+		// No excuse lets a bad release exceed the budget.
+		{steps: "outage! bad! outage", want: "v1 v1 v1 v1 Rejected", steered: "[v2] v1 v1 v1 Rejected"},
+		{steps: "good undo-v1! bad undo-gone-v1", want: "v1 [v1] v2 v2 TooManyFailed"},
+		{steps: "good undo-v1! bad undo-gone-v2", want: "[v2] v2 v2 v2 TooManyFailed", steered: "v1 [v2] v2 v2 TooManyFailed"},
+
 		// Old pods that never recover hide no failure.
 		{steps: "bad! outage! break! break", want: "[v2] v1 [v1] [v1] ProgressDeadlineExceeded"},
 

@@ -45,6 +45,7 @@ func (l *timeline) runKubelets() {
 //
 //   - "ready", or "unready" for a container that runs
 //   - "flaps", which is ready for 20 seconds of each minute
+//   - "restarts", for a container that starts again at once
 //   - "exits", with one restart in each step, or "crash" with three
 //   - "pending", without a container
 //   - "Failed: REASON" for a pod that the kubelet ends
@@ -61,6 +62,9 @@ func (l *timeline) runContainer(p *corev1.Pod) {
 	switch word, detail, _ := strings.Cut(status, ": "); word {
 	case "ready", "unready", "flaps":
 		c.Ready = word == "ready" || word == "flaps" && l.now.Second() < 20
+	case "restarts":
+		c.RestartCount++
+		c.State.Running = &corev1.ContainerStateRunning{StartedAt: metav1.NewTime(l.now)}
 	case "exits":
 		c.RestartCount, c.State = min(c.RestartCount+1, 9), crashLoop
 	case "crash":
