@@ -35,16 +35,20 @@ func (s *observed) mayRecover() bool {
 	return s.isWithinDeadline(began.Add(s.deadline()))
 }
 
-// hasHealedByItself reports whether Record.Sick still lists a node whose old pod works again.
-func (s *observed) hasHealedByItself() bool { return !s.sick && s.wasSick() && s.worksUntouched() }
+// recoversByItself reports whether Record.Sick lists a node whose old pod is ready again.
+func (s *observed) recoversByItself() bool {
+	return s.wasSick() && s.worksUntouched() && s.outdated.ready()
+}
 
-// noteEarlierOutage ends the excuse of sick canaries if most nodes were sick, and their old pods begin to recover. That was an
+// noteEarlierOutage ends the excuse of sick canaries if most nodes were sick, and most of their old pods recover. That was an
 // outage, so the new pods get a deadline to recover too. Otherwise the next canary would lose a working pod.
 func (a *advance) noteEarlierOutage() {
 	switch r := &a.next; {
 	case a.nodes.count(healedNodes) == 0, a.nodes.byStanding[sickMember] == 0:
 		return
 	case !isMajority(len(r.Sick), a.nodes.count(countedNodes)):
+		return
+	case !isMajority(a.nodes.count(recoveringNodes), len(r.Sick)-a.nodes.byStanding[sickMember]):
 		return
 	case a.nodes.count(survivors) == 0: // otherwise the release has done better on another node
 		r.Sick = without(r.Sick, digestsOf(a.with(func(n *answers) bool { return n.standing == sickMember })))

@@ -28,9 +28,12 @@ func (s *weighed) testsUndo() bool {
 	return s.isWithinDeadline(UpdatedAt(s.updated.Object)) // without a readiness probe, a pod is available until its first crash
 }
 
-// hasFreshProof reports whether the node shows that a new pod can work.
+// hasFreshProof reports whether the node shows that a new pod can work. A pod of an earlier attempt has its image and Secrets already.
 func (s *weighed) hasFreshProof() bool {
-	return s.evidence == worksReached && s.updated != nil && s.hasFreshPod()
+	if s.evidence != worksReached || s.updated == nil {
+		return false
+	}
+	return !UpdatedAt(s.updated.Object).Before(s.attempt.Record.Started)
 }
 
 // repairLimit returns the limit for a node that needs a repair. A repair is risky if the outdated pod would probably recover.

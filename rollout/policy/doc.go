@@ -45,12 +45,16 @@
 // Another node takes the place of a removed canary, until the stage has chosen twice its size. A canary does not count for that limit
 // if it had baked while the stage waited for an approval or a verdict. It does count if it failed, or went down within a deadline of its update.
 //
+// A slow fault shows on the canary first, also after its stage. With maxFailed or tolerateFailed, the update therefore waits with
+// CauseUnclear when a new pod stops working, until another one has outlived it. Meanwhile it replaces only broken pods, and the
+// revision does not become stable.
+//
 // # Unready outdated pods
 //
 // Kubernetes replaces all unready outdated pods at once, so a short outage could spread a bad release. With a policy, such a pod waits
 // for its stage. A broken pod then needs no budget. A pod that is only briefly unready waits while reached nodes fill the budget.
-// If broken pods of later stages fill the budget, one of them at a time updates before its stage. With maxFailed, so do pods that
-// an earlier attempt has broken, once this attempt is two deadlines old. A canary must have baked or been ready for a deadline,
+// If broken pods of later stages fill the budget, one of them at a time updates before its stage. With maxFailed, so do all other
+// broken pods, once the attempt is two deadlines old. A canary must have baked or been ready for a deadline,
 // and no new pod may fail.
 //
 // A broken pod can also be what keeps its node down. On a node with Ready=False, the update therefore deletes a broken outdated pod
@@ -68,6 +72,7 @@
 //     available and baked in between, or such pods kept the budget full all that time. The first deadline of a pod does not count.
 //   - CauseUnclear: old pods fail too, and the updated pod has not worked for two deadlines.
 //   - PodNotCreated: with maxFailed, an undo has created no pod on the node for a deadline.
+//   - PodBroken or NodeLost: the node has failed for a deadline after the end of the update, and is not left out.
 //
 // Steering also has this phase while the pod of a sick or tolerated node is refused. It then replaces only broken pods.
 //

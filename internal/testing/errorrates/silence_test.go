@@ -61,9 +61,11 @@ func (t *trial) explainsWait() bool {
 
 var leftOutSentence = regexp.MustCompile(`Nodes that are left out: [^.]*`)
 
-// namesDownNode reports whether a message names a node that is really down. The update does not wait for one that it leaves out.
+// namesDownNode reports whether a message names a node that is really down. The update waits for a left-out one only if no node works.
 func (t *trial) namesDownNode(message string) bool {
-	message = leftOutSentence.ReplaceAllString(message, "")
+	if slices.ContainsFunc(t.nodes, (*node).works) {
+		message = leftOutSentence.ReplaceAllString(message, "")
+	}
 	return slices.ContainsFunc(t.nodes, func(n *node) bool { return n.state != up && strings.Contains(message, n.name) })
 }
 

@@ -15,7 +15,16 @@ type sickness struct {
 	suspects []string // an undo has met these, so the program can keep them in the budget, or find them sick
 }
 
+// followEarlierOutage lets the program blame the new pods of sick nodes, once old pods recover where most nodes were sick.
+func (k *checker) followEarlierOutage() {
+	recovers := func(s *site) bool { return k.maySick(s) && s.updated == nil && k.isHealed(s) }
+	if count(k.sites, recovers) > 0 && 2*len(k.sick.possible) > count(k.sites, k.inCluster) {
+		k.sick.sure = filter(k.sick.sure, func(name string) bool { return k.site(name).updated == nil })
+	}
+}
+
 func (k *checker) followSickness() {
+	k.followEarlierOutage()
 	proof := k.account.WayBack && count(k.sites, func(s *site) bool { return k.done(s) && s.updated.created >= k.start }) > 0
 	for _, s := range k.sites {
 		if k.isHealed(s) {

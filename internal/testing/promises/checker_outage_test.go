@@ -235,8 +235,11 @@ func (k *checker) mustSuspectPod(s *site) bool {
 		!k.canBeOverdue(s) && !k.failsAnalysis(s)
 }
 
-// neverWorkedInOutage reports whether the new pod can share an outage, and has not been ready in its first two deadlines.
+// neverWorkedInOutage reports whether the new pod can share an outage, and has not been ready for two deadlines, or only since then.
 func (k *checker) neverWorkedInOutage(s *site) bool {
+	if k.canShare(s) && s.updated.ready {
+		return s.updated.since-k.began > 2*k.deadline
+	}
 	return k.canShare(s) && count(s.pods, func(p *pod) bool { return p.template == k.current && !p.ready && k.now-p.since >= 2*k.deadline-2 }) > 0
 }
 

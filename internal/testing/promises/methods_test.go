@@ -27,7 +27,7 @@ var methodCases = []string{
 	"a patch", "a patch by steering", "a patch behind a gate", "a second patch", "an invalid patch", "a conflict of a pod",
 	"a dead container that looks ready", "a replaced unfinished patch", "changed methods",
 	"a sick node outside the budget", "a tolerated node outside the budget", "a held sick node",
-	"a sick node gets the last request", "an end with a sick node",
+	"an end with a sick node",
 	"Rejected", "a request for a rejected template", "a pod patched back",
 	"a brief error about the image", "a lasting error of the registry", "a slow pull", "a bad image", "a refused pull",
 	"a named obstacle", "a named refusal", "an undo without a pull", "a denied patch", "a patch of a pod without a generation",
@@ -47,6 +47,7 @@ func TestMethods(t *testing.T) {
 func TestMethodsWithRareSeeds(t *testing.T) {
 	for seed, name := range map[int]string{
 		312855: "only a new canary beside a tolerated node", 2808: "a tolerated proven canary", 659: "a tolerated canary without its image",
+		1741: "a sick node gets the last request",
 	} {
 		r := &report{seen: map[string]bool{}}
 		run(t.Context(), seed, dice.anySetupWithMethods, r)

@@ -69,6 +69,17 @@ func TestWorkingNodesUpdateWithoutTolerance(t *testing.T) {
 	require.Empty(t, l.stalled)
 }
 
+func TestSickNodeThatFillsItsGroupStallsTheUpdate(t *testing.T) {
+	l := newTimeline(t, 4, 2, rollsBack+", perGroup: {nodeLabel: zone, maxUnavailable: 1}")
+	for _, node := range numberedNodes(4) {
+		l.label(node, "zone", "a")
+	}
+	l.sicken("n00")
+	l.release("v2")
+	l.run(5 * time.Minute)
+	l.requirePhase(stillBroken, "n00")
+}
+
 func TestSickNodesThatFillTheBudgetAskForTolerance(t *testing.T) {
 	l := newTimeline(t, 8, 2, careful)
 	l.sicken("n00", "n01")

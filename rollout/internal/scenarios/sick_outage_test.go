@@ -109,3 +109,14 @@ func TestLongOutageLooksLikeBadCanary(t *testing.T) {
 	require.True(t, outage.rollback)
 	outage.requirePhase(rollout.Complete)
 }
+
+func TestOneHealedNodeIsNoOutage(t *testing.T) {
+	l := newTimeline(t, 6, 1, production)
+	l.sicken(numberedNodes(6)...)
+	l.release("v2")
+	l.run(time.Minute)
+	l.sicken(numberedNodes(5)...)
+	l.run(30 * time.Minute)
+	require.False(t, l.rollback)
+	require.Contains(t, l.nodesWith("v2"), "n05")
+}
