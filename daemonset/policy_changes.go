@@ -43,6 +43,7 @@ func sameExceptNodes(a, b rollout.Record) bool {
 		r.Chosen, r.Pools, r.Baked, r.Early, r.PodRemoved = nil, nil, nil, nil, nil
 		r.Failed, r.Failures, r.Sick, r.Suspects, r.Tolerated, r.Unsteady = nil, nil, nil, nil, nil, nil
 		r.Awaited, r.PullWaits, r.LastAwaited = nil, nil, time.Time{}
+		r.HadNodes, r.NoneWaited = false, false // only rules about the totals read them
 	}
 	return a.Equal(&b)
 }

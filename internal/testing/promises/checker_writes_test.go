@@ -168,6 +168,7 @@ func (k *checker) needsNoTurn(s *site) bool {
 	switch {
 	case s.outdated == nil:
 		return slices.Contains(k.touched, s.name) || s.is(notReady) && k.downBefore(s) || s.held
+	case k.oldPodFlaps(s.outdated) && k.now-k.start >= 2*k.deadline: // it gets a fix as a broken pod does
 	case !k.broken(s, s.outdated) && !k.blocksByFlapping(s):
 		return false
 	}
