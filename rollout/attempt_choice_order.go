@@ -32,7 +32,7 @@ type classOrder [numClasses]canaryClass
 // canaryOrder returns the usual order, or one of its two exceptions.
 func (a *advance) canaryOrder() classOrder {
 	switch {
-	case a.budgetIsFull() && a.attempt.Rules.Tolerate == nil, a.keepsWorkingPods():
+	case a.budgetIsFull() && a.attempt.Rules.Tolerate == nil, a.hasRefusedCreate():
 		// No working node could update, because sick nodes use the budget or a create is refused. The release must heal the others first.
 		return classOrder{startedNode, sickNode, unlistedSickNode, unreadyNode, brokenNode, ordinaryNode, lastFailureNode, newNode, deletedNode}
 	case a.avoidsBrokenNodes():

@@ -20,7 +20,7 @@ func (c completion) isComplete() bool   { return c == nodeIgnored || c == nodeUp
 
 // completion answers how far the update is on the node. The first rule that applies decides.
 func (s *weighed) completion() completion {
-	switch complete := s.succeeded && !s.evidence.isExcuse(); {
+	switch complete := s.succeeded && !s.evidence.isExcuse() && !s.staysBrokenAfterUpdate(); {
 	case complete && s.updated != nil:
 		return nodeUpdated
 	case complete: // only the stable template selects the node

@@ -50,8 +50,8 @@ func (s *weighed) provesFix() bool {
 	return !s.isWithinDeadline(ready) // a pause, a closed window or an outage has delayed the canary
 }
 
-// canRepairDamage reports whether one more broken pod can get the fix. The reason is that of the nodes that wait for the stage.
-func (t *Totals) canRepairDamage(wait Reason) bool {
+// canFixEarly reports whether one more broken pod can get the fix. The reason is that of the nodes that wait for the stage.
+func (t *Totals) canFixEarly(wait Reason) bool {
 	switch {
 	case wait != CanaryIncomplete && wait != LowerRanksFirst: // the update has stopped, for example with CanariesLost
 		return false
@@ -70,7 +70,7 @@ func (t *Totals) endOfWait(u *NodeUpdate) time.Time {
 	switch {
 	case !u.Limit.isEarly(), !t.isWorthGoingEarly():
 		return t.bakedAt
-	case u.Limit == limitDamaged: // it depends on the canary, and on the repairs before this one
+	case u.Limit != LimitEarly: // it depends on the canary, and on the repairs before this one
 		return time.Time{}
 	}
 	return t.fixDue

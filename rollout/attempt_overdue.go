@@ -35,7 +35,7 @@ func (s *weighed) stallsUpdate() bool {
 	if s.evidence == failedPod && s.staysBrokenAfterUpdate() {
 		return true
 	}
-	return s.isOverdue() || s.outlastsOutage()
+	return s.isOverdue() || s.outlastsOutage() || s.staysSickAfterUndo()
 }
 
 // hangs reports whether the node gets no new pod, because its only pods do not terminate.

@@ -32,17 +32,17 @@ const OrderAnnotation = "daemonplan.dev/order"
 // The fields form six groups, by how long they last. Their order in the struct is that of the stored JSON.
 //
 //   - Releases, which each attempt inherits: Stable, Previous, StableRelease, PreviousRelease, Rejected, RejectedReleases, Release, Orders.
-//     Package daemonset writes them after an order or a rollback. [Totals.Advance] only makes a revision stable.
-//   - The last failure, until the next release: Undone, UndoneOn, Cause.
+//     Package daemonset writes them when an attempt begins, and after an order or a rollback. [Totals.Advance] only makes a revision stable.
+//   - The last failure, until the next release, which keeps only the nodes: Undone, UndoneOn, Cause.
 //     Package daemonset writes them.
 //   - Broken nodes, until they work, also in later attempts: Sick, Suspects.
 //     Package daemonset fills them when an attempt begins, and Advance keeps them up to date.
 //   - What kind of attempt this is, until the next one: Version, Attempt, Started, Undoing, ReturnFrom, Unwatched, Retried, RetriedAt,
 //     Stages, StaleApproval, KeepStable.
-//     Package daemonset writes them before it evaluates the nodes. Advance only ends an undo.
+//     Package daemonset and [Attempt.Resume] write them before the nodes are evaluated. Advance only ends an undo.
 //   - Progress and evidence, at most until the next attempt: Passed, Opened, HadNodes, NoneWaited, Chosen, Pools, Baked, PodRemoved,
 //     Failed, Failures, Tolerated, Outages, Unsteady, Disturbed, Recovered, Promoted, Proven.
-//     Advance writes them from what the nodes show. Package daemonset only resets some, as in a retry.
+//     Advance writes them from what the nodes show. Package daemonset sets the first Opened, and forgets failures in a retry.
 //   - Planned creates, until their pods exist: Early, Awaited, LastAwaited, PullWaits, SkipPulls.
 //     Package daemonset writes them from the plan. Advance only removes the early nodes that have a pod.
 type Record struct {
@@ -97,7 +97,7 @@ type Record struct {
 	Unsteady  map[Digest]time.Time `json:"unsteady,omitempty"`  // when a pod was first seen to fail or to become ready again, until it works steadily
 
 	Disturbed time.Time `json:"disturbed,omitzero"` // since when many old pods fail; the update waits meanwhile
-	Recovered time.Time `json:"recovered,omitzero"` // when that last ended
+	Recovered time.Time `json:"recovered,omitzero"` // when the last outage of pods ended, even if it began before the attempt
 
 	Awaited     map[string]time.Time `json:"awaited,omitempty"`    // since when some nodes have waited for a create; a time before Started means that the pod was missing already
 	LastAwaited time.Time            `json:"lastAwaited,omitzero"` // when Awaited or PullWaits last got a node

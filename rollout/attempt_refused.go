@@ -6,7 +6,7 @@ package rollout
 // otherPodsFirst is the Pace.OnlyRepairs with which package daemonset reports that. Each broken pod then counts as a repair.
 const otherPodsFirst Reason = "OtherPodsFirst"
 
-func (t *Totals) keepsWorkingPods() bool { return t.pace.OnlyRepairs == otherPodsFirst }
+func (t *Totals) hasRefusedCreate() bool { return t.pace.OnlyRepairs == otherPodsFirst }
 
 // canFixBesideRefusal reports whether one more broken pod can go before its turn, because the open stage cannot end.
 func (t *Totals) canFixBesideRefusal(stageWaits bool) bool {

@@ -36,7 +36,7 @@ func (t *Totals) allowFirst(in *Input, q *quotas) {
 	}
 	t.gates = stricter(max(in.budget(), 1), t.pace.Budget) - t.nodes.count(heldNodes)
 	// A broken pod can need a request, unless its node is left out.
-	t.yields = t.nodes.count(brokenOldPods) > 0 && t.needStep(LimitPolicy, limitHeld, LimitRepair, limitRiskyRepair, LimitEarly, limitDamaged)
+	t.yields = t.nodes.count(brokenOldPods) > 0 && t.needStep(LimitPolicy, limitHeld, LimitRepair, limitRiskyRepair, LimitEarly, limitFixDue)
 	for _, b := range t.buckets {
 		t.allow(b, LimitMissing, t.rankQuota(q, b))
 		if t.allow(b, LimitRequested, q.forReserved.group(b.group), &q.forReserved.all) > 0 {
@@ -76,17 +76,22 @@ func (t *Totals) allowOutOfTurn(a *Attempt, q *quotas) {
 		last.nodes = 0
 	}
 	stageWaits := t.needStep(LimitBudget, LimitInPlace, LimitReserved)
-	if t.keepsWorkingPods() {
+	if t.hasRefusedCreate() {
 		early.nodes = toInt(t.canFixBesideRefusal(stageWaits))
 	} else if stageWaits && t.isIdle() { // broken pods of later stages can fill the budget for ever
 		early.nodes = 1
 	}
-	damaged := &early
-	if early.nodes == 0 && t.canRepairDamage(closed.reason) { // only one node at a time goes early
-		damaged = &quota{1, closed.reason}
+	fixDue := &early
+	if early.nodes == 0 && t.canFixEarly(closed.reason) { // only one node at a time goes early
+		fixDue = &quota{1, closed.reason}
+	}
+	lastFix := fixDue
+	if stageWaits || t.needStep(LimitTurn) {
+		lastFix = &closed
 	}
 	for _, b := range t.buckets {
-		t.allow(b, limitDamaged, damaged, t.rankQuota(q, b))
+		t.allow(b, limitFixDue, fixDue, t.rankQuota(q, b))
+		t.allow(b, limitLastFix, lastFix, t.rankQuota(q, b))
 		t.allow(b, LimitEarly, &early, t.rankQuota(q, b))
 		t.allow(b, LimitTurn, &closed)
 		t.allow(b, limitLast, t.rankQuota(q, b), &q.ordinary, &last, q.afterReached.group(b.group), &q.afterReached.all)
@@ -120,7 +125,7 @@ func (t *Totals) whyBeforeTurn(a *Attempt, start quota) Reason {
 func (t *Totals) workingNodesWait() bool {
 	onlySickMembers := t.nodes.members() > 0 && t.nodes.delayingStage()+t.nodes.byStanding[memberBaked] == 0
 	switch {
-	case t.keepsWorkingPods():
+	case t.hasRefusedCreate():
 		return false
 	case t.needStep(LimitBudget, LimitReserved):
 		return true
@@ -146,4 +151,4 @@ func (t *Totals) needStep(limits ...Limit) bool {
 }
 
 func (l Limit) isBeforeTurn() bool { return l == LimitTurn || l.isEarly() }
-func (l Limit) isEarly() bool      { return l == LimitEarly || l == limitDamaged }
+func (l Limit) isEarly() bool      { return l == LimitEarly || l == limitFixDue || l == limitLastFix }

@@ -50,7 +50,7 @@ func (a *advance) noteEarlierOutage() {
 		return
 	case !isMajority(a.nodes.count(recoveringNodes), len(r.Sick)-a.nodes.byStanding[sickMember]):
 		return
-	case a.nodes.count(survivors) == 0: // otherwise the release has done better on another node
+	case a.nodes.count(freshSurvivors) == 0: // otherwise the release has done better on another node
 		r.Sick = without(r.Sick, digestsOf(a.with(func(n *answers) bool { return n.standing == sickMember })))
 		r.Recovered = recordTime(a.in.Now)
 	}

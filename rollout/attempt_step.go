@@ -62,12 +62,14 @@ func (s *weighed) limitBeforeTurn() Limit {
 		return LimitTurn
 	case s.oldPodFlaps() && !s.flapsInBudget(): // the pod works part of the time, and keeps no other node waiting
 		return LimitTurn
+	case s.yieldsGate() && s.hasWaitedForFix():
+		return limitLastFix
 	case s.yieldsGate(): // it would take the place of a node that can get a request
 		return LimitTurn
 	case s.held: // its gate waits for a working pod, and no other node may get a request
 		return LimitPolicy
 	case s.hasWaitedForFix():
-		return limitDamaged
+		return limitFixDue
 	}
 	return LimitEarly
 }

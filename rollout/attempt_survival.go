@@ -22,20 +22,22 @@ const (
 	matureDeadlines = 6
 	// longestAge is the highest age for which an update waits. A canary can be weeks old, and a weekly crash is no outage.
 	longestAge = 24 * time.Hour
+	// longestBake is the longest time in stages that counts as the age of a lost pod. More is usually a pause or a closed window.
+	longestBake = 3 * time.Hour
 )
 
 func (r *Rules) matureAge() time.Duration {
 	return matureDeadlines * min(r.deadline(), longestAge/matureDeadlines)
 }
 
-// needsPerson reports whether a stage passes only after an approval or a verdict, which can take days.
-func (r *Rules) needsPerson() bool { return r.Approval != nil || r.Analysis }
+// needsPerson reports whether the stages wait for an approval or a verdict, which can take days.
+func (a *Attempt) needsPerson() bool { return a.Rules.Approval != nil || a.Rules.Analysis }
 
 // lifetime says how long the release has worked on a node. A pod that works again after a restart is a survivor, and has a setback.
 type lifetime struct {
-	runsSince time.Time     // zero unless the updated pod works
-	failedAt  time.Duration // see ageAtFailure
-	setback   setback       // what the update waits for; usually zero
+	runsSince  time.Time     // zero unless the updated pod works
+	failureAge time.Duration // see ageAtFailure
+	setback    setback       // what the update waits for; usually zero
 }
 
 // setback says that a pod stopped working at an age.
@@ -55,8 +57,8 @@ func (s *weighed) lifetime() (l lifetime) {
 	if s.survives() {
 		l.runsSince = kube.Later(born, lastStart(s.updated.Object))
 	}
-	if l.failedAt = s.ageAtFailure(); l.failedAt > kube.FirstReportTime { // a pod that starts is unready too
-		l.setback = setback{born, s.ageToOutlive(born, l.failedAt)}
+	if l.failureAge = s.ageAtFailure(); l.failureAge > kube.FirstReportTime { // a pod that starts is unready too
+		l.setback = setback{born, s.ageToOutlive(born, l.failureAge)}
 	}
 	return l
 }
@@ -104,14 +106,14 @@ func (s *observed) failedInPodOutage() bool {
 }
 
 // ageToOutlive returns the age of the setback. It is that of the failure, unless the wait would be endless or needless.
-func (s *weighed) ageToOutlive(born time.Time, failedAt time.Duration) time.Duration {
-	rules := &s.attempt.Rules
-	isAccepted := rules.needsPerson() && born.Add(failedAt).Before(s.attempt.Record.Opened) // the user has passed a stage since
+// A pod that is much older than the result then causes no wait at all.
+func (s *weighed) ageToOutlive(born time.Time, failureAge time.Duration) time.Duration {
+	isAccepted := s.attempt.needsPerson() && born.Add(failureAge).Before(s.attempt.Record.Opened) // the stage has passed since
 	repeats := s.failsAgainAndAgain() || s.flaps()
-	if isAccepted || repeats || failedAt > longestAge {
-		return min(failedAt, rules.matureAge())
+	if isAccepted || repeats || failureAge > longestAge {
+		return min(failureAge, s.attempt.Rules.matureAge())
 	}
-	return failedAt
+	return failureAge
 }
 
 // failsAgainAndAgain reports whether the updated pod is ready between its crashes. It shows only the last one, whose age grows for ever.
@@ -125,9 +127,11 @@ func (s *observed) failsAgainAndAgain() bool {
 }
 
 // outlivedAt returns when a pod that runs since this time will have outlived the setback.
-func (b setback) outlivedAt(runsSince time.Time, mature time.Duration) time.Time {
+func (t *Totals) outlivedAt(a *Attempt, b setback, runsSince time.Time) time.Time {
+	mature := a.Rules.matureAge()
+	isOfFewCanaries := !b.born.After(a.Record.Opened) && t.nodes.count(podsOfPassedStages) < manyNodes
 	needed := b.age + min(b.age/marginDivisor, mature)
-	if !isOlder(b.born, runsSince) { // in a large batch, some pod always fails, and each would begin a new margin
+	if !isOfFewCanaries && !isOlder(b.born, runsSince) { // in a large batch, some pod always fails, and each would begin a new margin
 		needed = min(needed, mature)
 	}
 	// Later starts do not move the end, or the wait would be endless where no pod gets that old.
@@ -189,46 +193,55 @@ func (t *Totals) findSurvivalWait(in *Input) (longest survivalWait) {
 		return longest
 	}
 	consider := func(node string, b setback) {
-		if until := b.outlivedAt(oldest, in.Attempt.Rules.matureAge()); until.After(kube.Later(in.Now, longest.until)) {
+		if until := t.outlivedAt(in.Attempt, b, oldest); until.After(kube.Later(in.Now, longest.until)) {
 			longest = survivalWait{until, node}
 		}
 	}
 	for _, node := range slices.Sorted(maps.Keys(t.lifetimes.setbacks)) {
 		consider(node, t.lifetimes.setbacks[node])
 	}
-	if t.hasLostFirstPods(in.Attempt, oldest) {
-		consider("", in.Attempt.setbackOfLostPod())
+	if age := t.ageOfLostPod(in.Attempt, oldest); age > 0 {
+		consider("", setback{in.Attempt.Record.Opened.Add(-age), age})
 	}
 	return longest
 }
 
-// hasLostFirstPods reports whether the oldest pods of the attempt are gone after their stage. The kubelet evicts a pod that leaks,
-// and an autoscaler removes a node that is down.
-func (t *Totals) hasLostFirstPods(a *Attempt, oldest time.Time) bool {
-	switch r := &a.Record; {
+// ageOfLostPod is zero unless the oldest pods are gone after their stage: the kubelet evicts a pod that leaks, and an autoscaler
+// removes a node that is down. Their age is gone with them, so it assumes a failure at the end of the stages so far.
+func (t *Totals) ageOfLostPod(a *Attempt, oldest time.Time) time.Duration {
+	r := &a.Record
+	least := a.Rules.matureAge() * marginDivisor / (marginDivisor + 1) // with the margin, this needs a mature survivor
+	switch stages, allAreGone := r.Opened.Sub(r.Started), t.nodes.count(podsOfPassedStages) == 0; {
 	case r.Passed == 0, recordmarks.IsUnstored(r.Started): // the stage waits for another canary, or no record says when it passed
-		return false
-	case t.nodes.count(podsOfPassedStages) == 0:
-		return true
-	default: // the pods of a second step remain
-		return t.nodes.count(chosenNodes) < len(r.Chosen) && isOlder(r.Started, oldest)
+		return 0
+	case stages < min(outageSpread, a.Rules.deadline()): // without a bake, the canary was no older than the next pods
+		return 0
+	case allAreGone && stages <= longestBake:
+		return max(least, stages)
+	case allAreGone:
+		return least
+	case t.nodes.count(chosenNodes) < len(r.Chosen) && isOlder(r.Started, oldest): // only the pods of a second stage remain
+		return least
 	}
+	return 0
 }
 
-// setbackOfLostPod assumes that a pod which is gone has failed at the end of the last stage. Its survivor must at least be mature.
-func (a *Attempt) setbackOfLostPod() setback {
-	age := a.Rules.matureAge() * marginDivisor / (marginDivisor + 1)
-	if stages := a.Record.Opened.Sub(a.Record.Started); !a.Rules.needsPerson() && stages <= longestAge {
-		age = max(age, stages)
-	}
-	return setback{a.Record.Opened.Add(-age), age}
-}
-
-// hasPodOfPassedStage reports whether the updated pod is older than the open stage, whatever it does.
+// hasPodOfPassedStage reports whether the node still has the pod with which it passed a stage, whatever that pod does now.
 func (s *observed) hasPodOfPassedStage() bool {
-	return s.updated != nil && !s.ended && !UpdatedAt(s.updated.Object).After(s.attempt.Record.Opened)
+	r, stages := &s.attempt.Record, s.attempt.Rules.Stages
+	switch {
+	case !s.onTrial, s.updated == nil, s.ended:
+		return false
+	case !slices.ContainsFunc(stages[:min(r.Passed, len(stages))], s.belongsTo):
+		return false
+	case s.stage.chooses() && UpdatedAt(s.updated.Object).Equal(r.Opened): // the open step can have created it in that second
+		return hasRun(s.updated.Object) && !lastStart(s.updated.Object).After(r.Opened)
+	}
+	return !UpdatedAt(s.updated.Object).After(r.Opened)
 }
 
-// Unclear returns until when the update waits for a new pod to outlive the failure of another one, and the node of that failure.
+// SurvivalWait returns until when the update waits for a new pod to outlive the failure of another one, and the node of that failure.
 // The time is zero without such a wait, and the node is empty if the failed pod is gone. Call it after Select.
-func (t *Totals) Unclear() (node string, until time.Time) { return t.survival.node, t.survival.until }
+func (t *Totals) SurvivalWait() (node string, until time.Time) {
+	return t.survival.node, t.survival.until
+}

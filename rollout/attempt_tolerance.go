@@ -94,8 +94,10 @@ func (a *advance) survivorsExcuse() bool {
 	switch {
 	case a.nodes.count(failuresNeedingSurvivor) == 0:
 		return true
-	case a.nodes.count(survivors) == 0: // as with a missing image; a try on the next node would exceed the budget
+	case a.nodes.count(freshSurvivors) == 0: // as with a missing image; a try on the next node would exceed the budget
 		return false
+	case a.attempt.Record.Undoing: // its template has worked at each age
+		return true
 	}
 	failures := a.with(func(n *answers) bool { return n.isIn(failuresNeedingSurvivor) })
 	return !slices.ContainsFunc(failures, a.isTooRiskyToWait)
@@ -103,7 +105,7 @@ func (a *advance) survivorsExcuse() bool {
 
 // isTooRiskyToWait reports whether a failure counts at once, because a rollback can still save the younger pods.
 func (a *advance) isTooRiskyToWait(n *policyResult) bool {
-	age, mature := n.lifetime.failedAt, a.attempt.Rules.matureAge()
+	age, mature := n.lifetime.failureAge, a.attempt.Rules.matureAge()
 	if !isOlder(a.in.Now.Add(-min(age, mature)), a.lifetimes.oldestStart()) { // a survivor has reached that age, or is mature
 		return false
 	}
@@ -122,7 +124,7 @@ func (s *weighed) isStarting() bool {
 // waitsForFirstSurvivor reports whether all failures are tolerated if one of the starting pods works. A bad node can fail sooner
 // than a good one pulls its image. The failed nodes use the budget meanwhile.
 func (a *advance) waitsForFirstSurvivor() bool {
-	if a.nodes.count(survivors) > 0 || a.nodes.count(startingNodes) == 0 {
+	if a.nodes.count(freshSurvivors) > 0 || a.nodes.count(startingNodes) == 0 {
 		return false
 	}
 	return a.nodes.count(tolerableNodes) >= a.nodes.againstRelease() && a.fitTolerance()
@@ -190,7 +192,7 @@ func (a *advance) roundsUp() bool {
 	return a.nodes.count(countedNodes) >= manyNodes // the nodes are new or down, which happens without a release too
 }
 
-// isExcusedFailure reports whether the update does not work on a sick or tolerated node. The entry is that for Record.Tolerated.
+// isExcusedFailure reports whether the update does not work on an excused node. The entry is that for Record.Tolerated.
 func (s *weighed) isExcusedFailure(tolerated entry) bool {
 	switch {
 	case s.evidence == stillSick, s.evidence == brokenAfterUpdate: // nobody can repair a removed node

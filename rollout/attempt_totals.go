@@ -113,7 +113,7 @@ const (
 	fewExcused      = 2
 )
 
-// manyExcused reports whether so many nodes are sick or tolerated that the daemon is the cause, and not the nodes.
+// manyExcused reports whether so many nodes are excused that the daemon is the cause, and not the nodes.
 func (c *counts) manyExcused() bool {
 	excused := c.count(excusedFailures)
 	if excused > c.updated() { // the daemon fails on more nodes than it works on

@@ -11,7 +11,10 @@ import (
 // trustedRevisionFails reports whether Rules.MaxFailed stops a revision that is not on trial. Removed nodes do not count, because
 // an autoscaler removes those that the undone release has taken down, and the undo must then continue.
 func (t *Totals) trustedRevisionFails(a *Attempt) bool {
-	failed := t.nodes.againstRelease() + t.nodes.byEvidence[brokenAfterUpdate]
+	failed := t.nodes.againstRelease()
+	if t.nodes.manyExcused() { // a node that returns with an older pod must keep it
+		failed += t.nodes.byEvidence[brokenAfterUpdate]
+	}
 	return !a.onTrial() && a.Rules.MaxFailed != nil && failed >= a.Rules.MaxFailed.Pods
 }
 

@@ -60,7 +60,8 @@ const (
 	limitPull // the node is tolerated and only gets another pull pod, so it waits only while the update is stopped
 
 	limitRiskyRepair // as LimitRepair, but the outdated pod can recover, so it needs the budget until the undo works on a node
-	limitDamaged     // as LimitEarly, but the broken pod has waited long enough; see attempt_fix.go
+	limitFixDue      // as LimitEarly, but the broken pod has waited long enough; see attempt_fix.go
+	limitLastFix     // as limitFixDue, but only if no working node waits, because the gate can hold this sick one for ever
 
 	numLimits
 )

@@ -28,7 +28,7 @@ const (
 	TooManyFailed Reason = "TooManyFailed"
 	// Rejected means that an abort, or a rollback with Rules.KeepSpec, has given up the template. See Record.Rejected.
 	Rejected Reason = "Rejected"
-	// StillBroken means that the daemon is broken on so many sick or tolerated nodes that the update cannot end.
+	// StillBroken means that the daemon is broken on so many nodes, such as sick or tolerated ones, that the update cannot end.
 	StillBroken Reason = "StillBroken"
 	// CauseUnclear means that the update waits until it is known whether the template causes a failure: old pods fail too, or can
 	// still follow, or the node of a crashing pod is NotReady. It also means that a new pod has stopped working at an age

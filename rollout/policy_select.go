@@ -46,7 +46,7 @@ func (t *Totals) applyPace(in *Input, q *quotas) {
 	if t.progress.Complete < t.pace.Canary && q.lowest >= 0 { // there can be fewer nodes than canaries
 		q.start.restrict(t.pace.Canary-t.started, CanaryIncomplete)
 	}
-	if t.keepsWorkingPods() {
+	if t.hasRefusedCreate() {
 		q.working.restrict(0, otherPodsFirst)
 	} else if t.pace.OnlyRepairs != "" {
 		q.ordinary.restrict(0, t.pace.OnlyRepairs)

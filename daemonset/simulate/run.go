@@ -201,7 +201,7 @@ func (s *simulation) sync() (again bool, err error) {
 	if plan.Rollback != nil {
 		s.result.Rollback = plan.Rollback.Event.Note
 	}
-	if s.endsLastBake(plan.Rollout) || changed || plan.Rollback != nil {
+	if s.endsLastWait(plan.Rollout) || changed || plan.Rollback != nil {
 		s.result.Duration = s.now
 	}
 	return endsBackoffs || changed && s.canContinue(plan), err
@@ -222,12 +222,12 @@ func (s *simulation) endsBackoffs(plan daemonset.Plan) bool {
 		len(s.backoff.View(s.result.DaemonSetRef.UID)) > 0
 }
 
-// endsLastBake reports whether the update ends with the bake of a stage that has all nodes, or with the wait after a failure.
+// endsLastWait reports whether the update ends with the bake of a stage that has all nodes, or with the wait after a failure.
 // It must see every plan.
-func (s *simulation) endsLastBake(r *daemonset.Rollout) bool {
-	baked := s.baking
-	s.baking = inspect.IsBaking(r) || r != nil && r.Reason == rollout.CauseUnclear
-	return baked && !inspect.IsUnfinished(r)
+func (s *simulation) endsLastWait(r *daemonset.Rollout) bool {
+	waited := s.waiting
+	s.waiting = inspect.IsBaking(r) || r != nil && r.Reason == rollout.CauseUnclear
+	return waited && !inspect.IsUnfinished(r)
 }
 
 func (s *simulation) followRevision(plan daemonset.Plan) {

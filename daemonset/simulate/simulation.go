@@ -54,7 +54,7 @@ type simulation struct {
 	created   int             // number of pods that the simulation has created
 	work      int             // see Options.Work
 	nextSync  time.Duration   // when a sync is necessary although nothing changes; zero means never
-	baking    bool            // whether a stage baked in the last plan
+	waiting   bool            // whether the last plan waited for a bake, or after a failure
 	recheck   time.Duration   // the same, but only for the record and the account
 
 	totals     share   // of all nodes

@@ -9,7 +9,7 @@ import (
 
 // This file explains the waits that a user has not asked for.
 
-// Setback is the failure of a new pod that no other one has outlived; see rollout.Totals.Unclear. The zero value means none.
+// Setback is the failure of a new pod that no other one has outlived; see rollout.Totals.SurvivalWait. The zero value means none.
 type Setback struct {
 	Node  string // empty if the pod is gone
 	Until time.Time
@@ -40,6 +40,10 @@ func (s *Situation) urgentFixMessage() string {
 	if !s.NeedsUrgentFix || !waitsForStage || s.IsStalled() {
 		return ""
 	}
-	return "Many of the outdated pods are broken. If this is an urgent fix, remove these fields from the rollout policy until the update is complete: " +
+	text := "Many of the outdated pods are broken"
+	if s.Rules.MaxFailed != nil && s.Method.Gate == "" {
+		text += ", and update one at a time after two deadlines"
+	}
+	return text + ". If this is an urgent fix, remove these fields from the rollout policy until the update is complete: " +
 		"canary, steps, waves, bakeTime, approval and analysis."
 }

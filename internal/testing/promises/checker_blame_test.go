@@ -236,10 +236,16 @@ func (k *checker) excused(s *site) bool {
 func (k *checker) proves(s *site) bool { return k.done(s) && !k.excused(s) }
 
 // leftOut reports whether the update need not wait for the node.
-func (k *checker) leftOut(s *site) bool { return k.tolerate != "" && k.excused(s) && !s.held }
+func (k *checker) leftOut(s *site) bool {
+	isExcused := k.tolerate != "" && k.excused(s)
+	return (isExcused || k.namesBrokenAfterUpdate(s)) && !s.held
+}
 
 // fails reports whether the program must count the node against the template.
 func (k *checker) fails(s *site) bool {
+	if k.namesBrokenAfterUpdate(s) {
+		return false
+	}
 	return k.failsAnalysis(s) || k.mustFailPull(s) && !k.saw("a tolerated bad image", k.isTolerated(s)) ||
 		k.failsWithoutOutage(s) && !k.sharesOutage(s)
 }

@@ -39,7 +39,10 @@ func (k *checker) mustAwaitSurvivor(s *site) bool {
 
 // brokeAfterUpdate reports whether a node can have failed with the stable revision for a deadline.
 func (k *checker) brokeAfterUpdate(s *site) bool {
-	if k.account.Stable != k.revision.Hash || s.updated == nil || k.done(s) {
+	if k.account.Stable != k.revision.Hash || s.updated == nil {
+		return false
+	}
+	if k.done(s) && k.now-s.updated.since >= minute/2 { // it is not merely between two crashes
 		return false
 	}
 	return k.lost(s) || k.hadItsTime(s.updated) && k.now-s.updated.created >= k.deadline
@@ -54,4 +57,10 @@ func (k *checker) isLeftOutAfterUpdate(s *site) bool {
 		return k.skipDown
 	}
 	return k.tolerate != ""
+}
+
+// namesBrokenAfterUpdate reports whether the status leaves out such a node, and may do so.
+func (k *checker) namesBrokenAfterUpdate(s *site) bool {
+	why := k.account.WhyLeftOut(s.name)
+	return (why == "PodBroken" || why == "NodeLost") && k.isLeftOutAfterUpdate(s)
 }

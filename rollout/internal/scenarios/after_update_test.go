@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/daemonplan/daemonplan/rollout"
@@ -29,6 +30,7 @@ func TestPodThatBreaksAfterTheUpdateEndsThePhaseUpdating(t *testing.T) {
 		for _, fault := range []string{"crash", "unready", "exits"} {
 			t.Run(tt.name+"/"+fault, func(t *testing.T) {
 				l, broken := newTimeline(t, tt.nodes, 1, tt.fields), numberedNodes(tt.broken)
+				l.edit(func(ds *appsv1.DaemonSet) { ds.Spec.MinReadySeconds = 0 })
 				l.status = func(p *corev1.Pod) string {
 					isBetweenCrashes := fault == "exits" && l.now.Second() == 0
 					if isBetweenCrashes || !slices.Contains(broken, p.Spec.NodeName) {
@@ -36,7 +38,7 @@ func TestPodThatBreaksAfterTheUpdateEndsThePhaseUpdating(t *testing.T) {
 					}
 					return fault
 				}
-				l.run(4 * time.Minute)
+				l.run(270 * time.Second)
 				l.requirePhase(rollout.Updating)
 				l.run(2 * time.Minute)
 				for range 12 {
@@ -82,4 +84,42 @@ func TestUndoOrFixFollowsALateCrashOfAllPods(t *testing.T) {
 		l.run(needs)
 		require.Equal(t, 6, l.available(), image)
 	}
+}
+
+func TestKeptPodThatBreaksAfterAnUndoEndsThePhaseUpdating(t *testing.T) {
+	for fields, want := range map[string]rollout.Phase{production: rollout.Complete, careful: rollout.ProgressDeadlineExceeded} {
+		l := newTimeline(t, 6, 1, fields)
+		l.release("v2")
+		l.run(time.Minute)
+		l.release("v1")
+		l.run(20 * time.Minute)
+		l.sicken("n05")
+		l.run(6 * time.Minute)
+		l.requirePhase(want, "n05")
+	}
+}
+
+func TestNodeThatReturnsUpdatesUnlessManyPodsBroke(t *testing.T) {
+	for broken, want := range map[int]string{1: "v2", 5: "v1"} {
+		l := newTimeline(t, 6, 6, production)
+		l.setNode("n05", corev1.ConditionUnknown)
+		l.run(time.Minute)
+		l.release("v2")
+		l.run(time.Hour)
+		l.sicken(numberedNodes(broken)...)
+		l.run(6 * time.Minute)
+		l.changePod(l.podsOn("n05")[0], func(p *corev1.Pod) { p.Status.Conditions[0].Status = corev1.ConditionTrue })
+		l.setNode("n05", corev1.ConditionTrue)
+		l.run(2 * time.Minute)
+		require.Contains(t, l.nodesWith(want), "n05", "%d broken pods", broken)
+	}
+}
+
+func TestUpdateStaysStalledWhileMorePodsBreak(t *testing.T) {
+	l := newTimeline(t, 12, 1, production)
+	l.sicken(numberedNodes(4)...)
+	l.run(6 * time.Minute)
+	l.status = func(*corev1.Pod) string { return "unready" }
+	l.run(time.Minute)
+	l.requirePhase(stillBroken)
 }

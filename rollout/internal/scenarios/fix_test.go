@@ -1,6 +1,7 @@
 package scenarios_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -154,6 +155,17 @@ func TestCrashingStablePodsGetTheFixBeforeTheirStage(t *testing.T) {
 			require.Equal(t, nodes, l.available())
 			require.NotContains(t, l.plan.Rollout.Message, "urgent")
 		}
+	}
+}
+
+func TestGateHoldsNoFixWhenAllPodsCrash(t *testing.T) {
+	for sick, want := range map[int]int{6: 6, 2: 1} {
+		l := newTimeline(t, 6, 1, longBake+", gate: drained")
+		l.crashOn(func(node, image string) bool { return image == "v1" && slices.Contains(numberedNodes(sick), node) })
+		l.run(time.Minute)
+		l.release("v2")
+		l.run(30 * time.Minute)
+		require.Len(t, l.nodesWith("v2"), want, "%d sick nodes", sick)
 	}
 }
 

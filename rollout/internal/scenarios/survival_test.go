@@ -108,6 +108,44 @@ func TestUpdateContinuesOnceTheFailureIsOutlived(t *testing.T) {
 	}
 }
 
+func TestSecondCanaryMustOutliveTheFirstByTheMargin(t *testing.T) {
+	l := newTimeline(t, 12, 2, strings.NewReplacer("nodes: 1", "nodes: 2", "10m", "1h").Replace(toleratesOne))
+	l.release("v2")
+	l.runUntil(4)
+	l.restartOnce("n00")
+	require.Equal(t, 29*time.Minute, l.requireWait().Round(time.Minute))
+}
+
+// With surge, the next pod is created in the second in which the canary passes.
+func TestNextPodDoesNotStandInForAnEvictedCanary(t *testing.T) {
+	for _, stages := range []string{"canary: {nodes: 1}", "steps: [1, 12]"} {
+		l := newTimeline(t, 12, 1, strings.Replace(toleratesOne, "canary: {nodes: 1}", stages, 1))
+		l.edit(withSurge)
+		l.release("v2")
+		l.runUntil(3)
+		l.deletePod(l.podsOn("n00")[0])
+		l.run(20 * time.Minute)
+		require.Len(t, l.nodesWith("v2"), 3, stages)
+	}
+}
+
+func TestAgeOfARemovedCanaryIsThatOfItsStage(t *testing.T) {
+	for _, tt := range []struct{ pause, bake, wait time.Duration }{
+		{0, time.Hour, 90 * time.Minute}, {12 * time.Hour, 10 * time.Minute, 30 * time.Minute},
+	} {
+		fields := strings.Replace(toleratesOne, "10m", tt.bake.String(), 1)
+		l := newTimeline(t, 12, 1, fields+", paused: true")
+		l.release("v2")
+		l.run(10 * time.Second)
+		l.now = l.now.Add(tt.pause)
+		l.setPolicy(fields)
+		l.runUntil(3)
+		l.removeNode("n00")
+		l.run(10 * time.Second)
+		require.Equal(t, tt.wait, l.requireWait().Round(5*time.Minute))
+	}
+}
+
 func TestOutlivedFailureNeedsNoWait(t *testing.T) {
 	l := afterBake(t, toleratesOne)
 	l.statusOn("n01", "crash", time.Hour)
@@ -128,7 +166,7 @@ func TestRemovedCanaryHoldsEachLaterStage(t *testing.T) {
 	for _, tt := range []struct {
 		stages  string
 		updated int
-	}{{"steps: [1, 8]", 3}, {"steps: [1, 2, 8]", 4}, {"waves: [{wave: a}, {wave: b}]", 3}} {
+	}{{"steps: [1, 8]", 3}, {"steps: [1, 2, 8]", 4}, {"waves: [{wave: a}, {wave: b}]", 3}, {"canary: {nodes: 1}, waves: [{wave: a}, {wave: b}]", 3}} {
 		t.Run(tt.stages, func(t *testing.T) {
 			l := newTimeline(t, 12, 1, strings.Replace(toleratesOne, "canary: {nodes: 1}", tt.stages, 1))
 			for i, node := range numberedNodes(8) {
@@ -139,7 +177,7 @@ func TestRemovedCanaryHoldsEachLaterStage(t *testing.T) {
 			l.removeNode("n00")
 			l.run(15 * time.Minute)
 			require.Len(t, l.nodesWith("v2"), tt.updated-1)
-			l.run(time.Hour)
+			l.run(35 * time.Minute) // the wait does not begin again
 			l.requireUnattended("")
 		})
 	}
