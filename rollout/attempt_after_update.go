@@ -54,7 +54,7 @@ func (s *weighed) staysSickAfterUndo() bool {
 // isLeftOutAfterUpdate reports whether the node stays broken, and the rules would let the next release end without it.
 func (s *observed) isLeftOutAfterUpdate() bool {
 	switch rules := &s.attempt.Rules; {
-	case !s.staysBrokenAfterUpdate():
+	case !s.staysBrokenAfterUpdate(), s.held: // a gate can have drained the node
 		return false
 	case rules.MaxFailed == nil || rules.MaxFailed.Pods > 1: // the node can have failed during the update, beyond the tolerance
 		return false

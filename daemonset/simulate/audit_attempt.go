@@ -27,6 +27,7 @@ type attempt struct {
 	passed       int                // stages for which the audit has seen evidence, or which had passed in the snapshot
 	failed       []rollout.Digest   // Record.Failed before the plan
 	tolerated    []rollout.Digest   // Record.Tolerated before the plan
+	brokeLater   []rollout.Digest   // the account leaves them out, because they broke after the update
 	chosen       []rollout.Digest   // Record.Chosen before the plan
 	stable       *placement.Matcher // for the stable template; nil unless keepStable applies
 	rejected     bool               // whether the revision is rejected
@@ -115,11 +116,27 @@ func (a *attempt) follow(plan daemonset.Plan) {
 		a.Record.Sick, a.Record.Tolerated = leftOut(plan.Rollout, rollout.Sick), leftOut(plan.Rollout, rollout.Tolerated)
 		a.unnamed = plan.Rollout.Tolerated > len(a.Record.Tolerated)
 	}
+	a.brokeLater = brokeAfterUpdate(plan)
 	a.StableHashes = []string{a.Record.Stable}
 	if a.IsWayBack() || a.Record.Stable == "" || a.recorded && !a.Record.KeepStable {
 		a.stable = nil
 	}
 	a.useStoredStable()
+}
+
+// brokeAfterUpdate believes the account only for the stable revision.
+func brokeAfterUpdate(plan daemonset.Plan) (list []rollout.Digest) {
+	r := plan.Rollout
+	if r == nil || r.Stable != plan.Revision.Hash {
+		return nil
+	}
+	for _, node := range r.LeftOut {
+		if why := r.WhyLeftOut(node); why == rollout.PodBroken || why == rollout.NodeLost {
+			list = append(list, rollout.DigestOf(node))
+		}
+	}
+	slices.Sort(list)
+	return list
 }
 
 // leftOut returns the nodes that the account lists with the reason. They stand in for a list of a record that is not stored.

@@ -163,6 +163,7 @@ func (s *simulation) markAffected(before *attempt) {
 	}
 	old, r = before.Record, a.Record
 	c.markMoved(old.Chosen, r.Chosen)
+	c.markMoved(before.brokeLater, a.brokeLater)
 	c.markMoved(old.Sick, r.Sick)
 	c.markMoved(old.Tolerated, r.Tolerated)
 	c.markMoved(slices.Sorted(maps.Keys(old.Unsteady)), slices.Sorted(maps.Keys(r.Unsteady)))

@@ -23,6 +23,7 @@ const (
 	usesMaxSurge
 	usesPaceBudget // the node is unavailable or has a surge pod
 	isDisrupted    // the node is reached, and has no available updated pod
+	awaitsResult   // the same, and nothing excuses that
 	isHeld
 	countsAsFailed
 
@@ -82,4 +83,5 @@ func (a *attempt) noteUse(v *view) {
 	f[usesMaxSurge] = isDamaged || v.wanted && v.count.surging()
 	f[usesPaceBudget] = f[isUnavailable] || v.count.surging()
 	f[isDisrupted] = v.reached && !v.done()
+	f[awaitsResult] = f[isDisrupted] && !v.excused
 }

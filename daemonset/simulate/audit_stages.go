@@ -121,8 +121,8 @@ func (s *simulation) checkStages(a *audit) []Violation {
 	// The record does not say which step chose a node, so the size of the open step limits all of them.
 	passed := slices.DeleteFunc(slices.Clone(a.Rules.Stages[:a.passed]), func(p *rollout.Stage) bool { return p.Selector == nil && stage.Selector == nil })
 	var others []string
-	members := map[string][]string{}          // by pool
-	early := toInt(a.count[isDisrupted] == 0) // one broken pod can free the budget
+	members := map[string][]string{}           // by pool
+	early := toInt(a.count[awaitsResult] == 0) // one broken pod at a time can get a fix, or free the budget
 	for _, v := range a.starting {
 		switch {
 		case a.repairs(v), a.belongsToAny(v, passed), v.blocksGate():

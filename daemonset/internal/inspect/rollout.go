@@ -62,7 +62,8 @@ func Template(ds *appsv1.DaemonSet, p *daemonset.Plan) *corev1.PodTemplateSpec {
 
 // IsTolerated reports whether tolerateFailed leaves out the node, whatever happens to its pods. The rollout can be nil.
 func IsTolerated(r *daemonset.Rollout, node string) bool {
-	return r != nil && slices.Contains([]rollout.Reason{rollout.Sick, rollout.Tolerated, rollout.NodeNew, rollout.NodeRemoved}, r.WhyLeftOut(node))
+	reasons := []rollout.Reason{rollout.Sick, rollout.Tolerated, rollout.PodBroken, rollout.NodeLost, rollout.NodeNew, rollout.NodeRemoved}
+	return r != nil && slices.Contains(reasons, r.WhyLeftOut(node))
 }
 
 // LosingNodes is like [daemonset.Plan.LostNodes], but includes the nodes whose pods are already terminating, or

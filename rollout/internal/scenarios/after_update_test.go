@@ -10,6 +10,8 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/daemonplan/daemonplan/daemonset/simulate"
+	"github.com/daemonplan/daemonplan/daemonset/status"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -80,6 +82,9 @@ func TestUndoOrFixFollowsALateCrashOfAllPods(t *testing.T) {
 		l.crashImages("v2")
 		l.run(6 * time.Minute)
 		l.requirePhase(stillBroken, "return to an earlier revision")
+		report, err := status.FromSnapshot(l.snapshotNow(), status.Options{Plan: l.options})
+		require.NoError(t, err)
+		require.Contains(t, report.String(), "CrashLoop")
 		l.release(image)
 		l.run(needs)
 		require.Equal(t, 6, l.available(), image)
@@ -101,7 +106,7 @@ func TestKeptPodThatBreaksAfterAnUndoEndsThePhaseUpdating(t *testing.T) {
 
 func TestNodeThatReturnsUpdatesUnlessManyPodsBroke(t *testing.T) {
 	for broken, want := range map[int]string{1: "v2", 5: "v1"} {
-		l := newTimeline(t, 6, 6, production)
+		l := newTimeline(t, 6, 1, production)
 		l.setNode("n05", corev1.ConditionUnknown)
 		l.run(time.Minute)
 		l.release("v2")
@@ -110,6 +115,7 @@ func TestNodeThatReturnsUpdatesUnlessManyPodsBroke(t *testing.T) {
 		l.run(6 * time.Minute)
 		l.changePod(l.podsOn("n05")[0], func(p *corev1.Pod) { p.Status.Conditions[0].Status = corev1.ConditionTrue })
 		l.setNode("n05", corev1.ConditionTrue)
+		l.requireCleanSimulation()
 		l.run(2 * time.Minute)
 		require.Contains(t, l.nodesWith(want), "n05", "%d broken pods", broken)
 	}
@@ -122,4 +128,12 @@ func TestUpdateStaysStalledWhileMorePodsBreak(t *testing.T) {
 	l.status = func(*corev1.Pod) string { return "unready" }
 	l.run(time.Minute)
 	l.requirePhase(stillBroken)
+}
+
+// requireCleanSimulation checks that the audit of package simulate accepts the rest of the update.
+func (l *timeline) requireCleanSimulation() {
+	l.t.Helper()
+	result, err := simulate.Run(l.t.Context(), l.snapshotNow(), simulate.Options{Plan: l.options, Model: simulate.DefaultModel()})
+	require.NoError(l.t, err)
+	require.Empty(l.t, result.Violations)
 }

@@ -158,6 +158,17 @@ func TestCrashingStablePodsGetTheFixBeforeTheirStage(t *testing.T) {
 	}
 }
 
+func TestNodeThatStaysSickHoldsNoFix(t *testing.T) {
+	l := newTimeline(t, 6, 1, careful+", approval: manual")
+	l.crashOn(func(node, image string) bool { return image == "v1" || node == "n00" })
+	l.run(time.Minute)
+	l.release("v2")
+	l.run(12 * time.Minute)
+	l.requireCleanSimulation()
+	l.run(15 * time.Minute)
+	require.Equal(t, 5, l.available())
+}
+
 func TestGateHoldsNoFixWhenAllPodsCrash(t *testing.T) {
 	for sick, want := range map[int]int{6: 6, 2: 1} {
 		l := newTimeline(t, 6, 1, longBake+", gate: drained")
