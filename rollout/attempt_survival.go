@@ -119,11 +119,14 @@ func (s *weighed) ageToOutlive(born time.Time, failureAge time.Duration) time.Du
 // failsAgainAndAgain reports whether the updated pod is ready between its crashes. It shows only the last one, whose age grows for ever.
 func (s *observed) failsAgainAndAgain() bool {
 	pod := s.updated.Object
+	if !s.works() || !keepsRestarting(pod) {
+		return false
+	}
 	ranUnready := func(c *corev1.ContainerStatus) bool {
 		last := c.LastTerminationState.Terminated
 		return last != nil && last.StartedAt.After(ReadyChanged(pod))
 	}
-	return s.works() && keepsRestarting(pod) && (s.updated.ready() || !anyContainer(pod, ranUnready))
+	return s.updated.ready() || !anyContainer(pod, ranUnready)
 }
 
 // outlivedAt returns when a pod that runs since this time will have outlived the setback.

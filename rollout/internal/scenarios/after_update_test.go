@@ -84,7 +84,7 @@ func TestUndoOrFixFollowsALateCrashOfAllPods(t *testing.T) {
 		l.requirePhase(stillBroken, "return to an earlier revision")
 		report, err := status.FromSnapshot(l.snapshotNow(), status.Options{Plan: l.options})
 		require.NoError(t, err)
-		require.Contains(t, report.String(), "CrashLoop")
+		require.Contains(t, report.MainCause, "CrashLoop")
 		l.release(image)
 		l.run(needs)
 		require.Equal(t, 6, l.available(), image)
@@ -135,5 +135,5 @@ func (l *timeline) requireCleanSimulation() {
 	l.t.Helper()
 	result, err := simulate.Run(l.t.Context(), l.snapshotNow(), simulate.Options{Plan: l.options, Model: simulate.DefaultModel()})
 	require.NoError(l.t, err)
-	require.Empty(l.t, result.Violations)
+	require.Empty(l.t, result.Audit.Violations)
 }
