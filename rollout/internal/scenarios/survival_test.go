@@ -34,9 +34,9 @@ func afterBake(t *testing.T, fields string) *timeline {
 	return l
 }
 
-// restartOnce restarts the pod of v2 on a node, and waits until it is available again.
-func (l *timeline) restartOnce(node string) {
-	l.statusOn(node, "restarts", 10*time.Second)
+// restartCanary restarts the pod of n00 once, and waits until it is available again.
+func (l *timeline) restartCanary() {
+	l.statusOn("n00", "restarts", 10*time.Second)
 	l.run(time.Minute)
 }
 
@@ -112,7 +112,7 @@ func TestSecondCanaryMustOutliveTheFirstByTheMargin(t *testing.T) {
 	l := newTimeline(t, 12, 2, strings.NewReplacer("nodes: 1", "nodes: 2", "10m", "1h").Replace(toleratesOne))
 	l.release("v2")
 	l.runUntil(4)
-	l.restartOnce("n00")
+	l.restartCanary()
 	require.Equal(t, 29*time.Minute, l.requireWait().Round(time.Minute))
 }
 
@@ -198,7 +198,7 @@ func TestWaitEndsAlthoughNoPodGetsOldEnough(t *testing.T) {
 func TestWaitEndsAlthoughTheCanaryKeepsRestarting(t *testing.T) {
 	l := afterBake(t, toleratesOne)
 	for range 15 {
-		l.restartOnce("n00")
+		l.restartCanary()
 		l.run(3 * time.Minute)
 	}
 	l.requireUnattended("Tolerated=n00")
@@ -213,7 +213,7 @@ func TestOldCanaryHoldsNoUpdateForDays(t *testing.T) {
 		return l
 	}
 	l := awaitsApproval(16 * time.Hour)
-	l.restartOnce("n00")
+	l.restartCanary()
 	l.approve()
 	l.run(21 * time.Minute) // the restart begins a new bake
 	l.requireUnattended("")
@@ -221,14 +221,14 @@ func TestOldCanaryHoldsNoUpdateForDays(t *testing.T) {
 	l = awaitsApproval(72 * time.Hour)
 	l.approve()
 	l.runUntil(3)
-	l.restartOnce("n00")
+	l.restartCanary()
 	l.run(10 * time.Minute)
 	l.requireUnattended("")
 }
 
 func TestWaitHoldsNoFixAndNoUndo(t *testing.T) {
 	l := afterBake(t, toleratesOne)
-	l.restartOnce("n00")
+	l.restartCanary()
 	l.crashOn(func(node, image string) bool { return node == "n07" && image == "v1" })
 	l.run(2 * time.Minute)
 	l.requireWait()
@@ -245,7 +245,7 @@ func TestReleaseStaysOnTrialDuringTheWait(t *testing.T) {
 		l := newTimeline(t, nodes, 1, production)
 		l.release("v2")
 		l.runUntil(nodes)
-		l.restartOnce("n00")
+		l.restartCanary()
 		l.run(5 * time.Minute)
 		l.requirePhase(rollout.Updating, "waits until")
 		require.False(t, l.plan.Rollout.WayBack)
