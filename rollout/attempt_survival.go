@@ -200,8 +200,10 @@ func (t *Totals) findSurvivalWait(in *Input) (longest survivalWait) {
 			longest = survivalWait{until, node}
 		}
 	}
-	for _, node := range slices.Sorted(maps.Keys(t.lifetimes.setbacks)) {
-		consider(node, t.lifetimes.setbacks[node])
+	if setbacks := t.lifetimes.setbacks; len(setbacks) > 0 { // sorting no keys would still allocate
+		for _, node := range slices.Sorted(maps.Keys(setbacks)) {
+			consider(node, setbacks[node])
+		}
 	}
 	if age := t.ageOfLostPod(in.Attempt, oldest); age > 0 {
 		consider("", setback{in.Attempt.Record.Opened.Add(-age), age})

@@ -21,6 +21,62 @@
   tests:
     - clusterapi TestNotFoundOfAnotherObject
 
+- why: Beside a refused create, steering keeps working pods at every size, and no longer writes its record each second.
+  release: "41e9b5d4"
+  tests:
+    - rollout/internal/scenarios TestSteeringPromptsTheControllerWhileAnotherCreateFails
+    - rollout/internal/scenarios TestSteeringUpdatesSmallClusterBesideFailingCreate
+    - rollout/internal/scenarios TestSteeringUpdatesSmallPoolOfLargeClusterBesideFailingCreate
+
+- why: A pod that breaks after the end of an update is left out or Stalled after a deadline.
+  release: "41e9b5d4"
+  tests:
+    - rollout/internal/scenarios TestCompleteDoesNotWaitForNodesThatComeAndGo
+    - rollout/internal/scenarios TestEndings/good_undo-v1_break/production/budget-1/controller
+    - rollout/internal/scenarios TestEndings/good_undo-v1_break/production/budget-1/steering
+    - rollout/internal/scenarios TestStories/attempt_evidence.txt/line-99
+    - rollout/internal/scenarios TestStories/attempt_next.txt/line-305
+    - rollout/internal/scenarios TestStories/attempt_outage_nodes.txt/line-126
+    - rollout/internal/scenarios TestStories/attempt_overdue.txt/line-233
+    - rollout/internal/scenarios TestStories/attempt_pod_state.txt/line-16
+    - rollout/internal/scenarios TestStories/attempt_tolerance.txt/line-105
+
+- why: Broken stable pods get a fix after two deadlines too.
+  release: "41e9b5d4"
+  tests:
+    - rollout/internal/scenarios TestDamageWaitsTwoDeadlinesForTheFix/AwaitingApproval/good_fix
+    - rollout/internal/scenarios TestDamageWaitsTwoDeadlinesForTheFix/CanaryIncomplete/good_fix
+    - rollout/internal/scenarios TestStories/attempt_gate.txt/line-30
+    - rollout/internal/scenarios TestStories/attempt_pod_state.txt/line-185
+
+- why: An old pod that has just begun to fail can be part of an outage, so its node is not used as a sick one at once.
+  release: "41e9b5d4"
+  tests:
+    - rollout/internal/scenarios TestCanaryInEachPool/a_sick_pool
+    - rollout/internal/scenarios TestStories/attempt_account.txt/line-29
+    - rollout/internal/scenarios TestStories/attempt_completion.txt/line-95
+    - rollout/internal/scenarios TestStories/attempt_entries.txt/line-97
+    - rollout/internal/scenarios TestStories/attempt_pod_state.txt/line-157
+
+- why: A failure is excused only once another new pod works, and has outlived it.
+  release: "41e9b5d4"
+  tests:
+    - rollout/internal/scenarios TestStories/attempt_account.txt/line-99
+    - rollout/internal/scenarios TestStories/attempt_answers.txt/line-136
+    - rollout/internal/scenarios TestStories/attempt_answers.txt/line-42
+    - rollout/internal/scenarios TestStories/attempt_evidence.txt/line-263
+    - rollout/internal/scenarios TestStories/attempt_outage.txt/line-22
+    - rollout/internal/scenarios TestStories/attempt_outage.txt/line-69
+    - rollout/internal/scenarios TestStories/attempt_outage_pods.txt/line-59
+    - rollout/internal/scenarios TestStories/attempt_overdue.txt/line-200
+    - rollout/internal/scenarios TestStories/attempt_stable.txt/line-25
+    - rollout/internal/scenarios TestStories/attempt_stable.txt/line-56
+    - rollout/internal/scenarios TestStories/attempt_stage.txt/line-188
+    - rollout/internal/scenarios TestStories/attempt_tolerance.txt/line-17
+    - rollout/internal/scenarios TestStories/attempt_tolerance.txt/line-225
+    - rollout/internal/scenarios TestStories/attempt_tolerance.txt/line-46
+    - rollout/internal/scenarios TestStories/policy_method.txt/line-166
+
 - why: StatusDelay no longer delays a status if kubectl rollout status would report a false success without it.
   release: "13fe684e"
   tests:
