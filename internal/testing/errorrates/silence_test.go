@@ -9,7 +9,11 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/daemonplan/daemonplan/clusterapi/fake"
 )
 
 // This file checks in each cell and each noisy trial that no wait is both silent and without an end. That is promise 8 of docs/limits.md.
@@ -61,12 +65,24 @@ func (t *trial) explainsWait() bool {
 
 var leftOutSentence = regexp.MustCompile(`Nodes that are left out: [^.]*`)
 
-// namesDownNode reports whether a message names a node that is really down. The update waits for a left-out one only if no node works.
+// namesDownNode reports whether a message names a node that is really down. The update waits for a left-out one only if all are down.
 func (t *trial) namesDownNode(message string) bool {
-	if slices.ContainsFunc(t.nodes, (*node).works) {
+	if slices.ContainsFunc(t.nodes, func(n *node) bool { return !n.isDown() }) {
 		message = leftOutSentence.ReplaceAllString(message, "")
 	}
-	return slices.ContainsFunc(t.nodes, func(n *node) bool { return n.state != up && strings.Contains(message, n.name) })
+	return slices.ContainsFunc(t.nodes, func(n *node) bool { return strings.Contains(message, n.name) && n.isDown() })
+}
+
+// isDown is also true for a running node that has lost its network plugin.
+func (n *node) isDown() bool {
+	if n.state != up || n.release.network == noLoss {
+		return n.state != up
+	}
+	obj, err := fake.Get[*corev1.Node](n.cluster, types.NamespacedName{Name: n.name})
+	require.NoError(n.tb, err)
+	return slices.ContainsFunc(obj.Status.Conditions, func(c corev1.NodeCondition) bool {
+		return c.Type == corev1.NodeReady && c.Status != corev1.ConditionTrue
+	})
 }
 
 func TestOnlyANodeThatIsDownExplainsAWait(t *testing.T) {
