@@ -52,6 +52,7 @@ func AbortRevision(s daemonset.Snapshot, expected string) (Change, error) {
 		return Change{}, err
 	}
 	c.Message += " Revision " + hash + " is rejected: it updates no further node until you retry it."
+	c.warnAboutForce()
 	paused := c.clone()
 	if err := c.endPause(); err != nil {
 		return Change{}, err

@@ -27,6 +27,8 @@ func Pause(s daemonset.Snapshot) (Change, error) {
 		c.Message += " Nodes with a request to the gate still update."
 	}
 	c.annotate(policy.PausedAnnotation, "true")
+	c.warnAboutReplace("which ends this pause. To stop a bad release, abort it instead.")
+	c.warnAboutForce()
 	return c, nil
 }
 

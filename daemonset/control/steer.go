@@ -51,6 +51,8 @@ func Steer(s daemonset.Snapshot, text []byte) (Change, error) {
 	}
 	c.warnAboutPolicy(specOf(after.Objects.DaemonSet), &plan)
 	c.warnAboutDeployTool()
+	c.warnAboutReplace("which ends a pause, and removes a rollout policy that is not in Git.")
+	c.warnAboutForce()
 	if steer.HasOwnPolicy(ds) {
 		c.warn("This policy may be ignored, because " + condition.Reporter(ds) + " has a policy of its own.")
 	}
