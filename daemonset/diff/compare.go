@@ -38,6 +38,7 @@ func Snapshots(before, after daemonset.Snapshot, o daemonset.Options) (Report, e
 		compareValues("policy", policyValue(c.before.ds), policyValue(c.after.ds), &c.report.Policy)
 	}
 	c.report.Template = c.template(c.report.Spec)
+	c.report.StillNeeded = c.stillNeeded(before.Objects.Revisions)
 	for _, name := range nodeNames(c.before.plan, c.after.plan) {
 		c.node(name)
 	}

@@ -3,6 +3,8 @@ package diff
 import (
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/placement"
 )
@@ -35,6 +37,9 @@ type Report struct {
 	After        Strategy      `json:"after"`
 	Nodes        []Node        `json:"nodes,omitempty"` // the nodes with an effect, sorted by name
 	Unchanged    int           `json:"unchanged"`       // the number of other nodes
+	// StillNeeded has the kinds and names of the ConfigMaps and Secrets that an update with a rollout policy stops using, sorted.
+	// The old pods and a rollback need them, so a deploy tool must not prune them.
+	StillNeeded []corev1.ObjectReference `json:"stillNeeded,omitempty"`
 }
 
 // Template compares the pod templates.

@@ -62,6 +62,12 @@ func (r *Report) describe(names int, first string, more ...string) string {
 	if r.Template.SkipsStages {
 		lines.Add(0, "note: "+inspect.FirstInstall)
 	}
+	if len(r.StillNeeded) > 0 {
+		lines.Add(0, "note: do not delete or prune these objects yet; the new template does not use them, but the old pods and a rollback do")
+		for _, ref := range r.StillNeeded {
+			lines.Add(1, ref.Kind+" "+ref.Name)
+		}
+	}
 	if r.hasNodes() {
 		r.addNodes(&lines, names)
 	}
