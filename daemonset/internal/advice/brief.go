@@ -34,10 +34,15 @@ func (s *Shown) Add(node, next string, isDown bool) { //nolint:revive // a fact 
 	}
 }
 
+// Reported returns what an account and its message, which can come from a cluster, show of their situation.
+func Reported(a *rollout.Account, message string) *Situation {
+	return &Situation{Account: *a, Rules: &rollout.Rules{}, IsUpdate: strings.Contains(message, sickBeforeUpdate)}
+}
+
 // Brief returns a message without the sentences that the rest of a text says more exactly. A stored message needs them, because it
 // stands alone. Brief writes each sentence again to find it, so the words of other programs and releases stay.
 func Brief(a *rollout.Account, message string, shown Shown) string {
-	s, text := &Situation{Account: *a, Rules: &rollout.Rules{}}, draft(message)
+	s, text := Reported(a, message), draft(message)
 	text.remove(isComplete, patchesPods, surgesPods, replacesPods)
 	if shown.LeftOut {
 		text.remove(s.leftOutMessage())

@@ -84,7 +84,10 @@ func (s *Situation) cordonMessage() string {
 func (s *Situation) helpFormat(reason rollout.Reason) string {
 	switch reason {
 	case rollout.Sick:
-		const text = "The daemon was broken on these nodes before the update, and still is: %s. "
+		text := "The daemon is broken on these nodes: %s. "
+		if s.IsUpdate {
+			text = "The daemon was broken on these nodes before the update, and still is: %s. "
+		}
 		if s.HasSuspects && s.Rules.Tolerate != nil { // the templates can be the cause
 			return text
 		}
@@ -186,11 +189,16 @@ func WithoutNodes(groups []rollout.NodeGroup, nodes []string) (rest []rollout.No
 	return rest
 }
 
-// WhyLeftOut explains a reason for which nodes are left out. It is empty if the word says enough.
-func WhyLeftOut(a *rollout.Account, reason rollout.Reason) string {
+const sickBeforeUpdate = "the daemon was broken there before the update, and still is"
+
+// ExplainLeftOut explains a reason for which nodes are left out. It is empty if the word says enough.
+func (s *Situation) ExplainLeftOut(reason rollout.Reason) string {
 	switch reason {
 	case rollout.Sick:
-		return "the daemon was broken there before the update, and still is"
+		if s.IsUpdate {
+			return sickBeforeUpdate
+		}
+		return "the daemon is broken there, which does not count as a failed update"
 	case rollout.PodBroken:
 		return "the daemon broke there after the update"
 	case rollout.NodeLost:
@@ -198,7 +206,7 @@ func WhyLeftOut(a *rollout.Account, reason rollout.Reason) string {
 	case rollout.Rejected:
 		return "the pod has another release than the rejected one, so it stays"
 	case rollout.Tolerated:
-		if a.Method.PrePull {
+		if s.Method.PrePull {
 			return "the daemon or its pull does not work there, within tolerateFailed"
 		}
 		return "the daemon does not work there, within tolerateFailed"
@@ -212,7 +220,7 @@ func (s *Situation) leftOutNames(groups []rollout.NodeGroup) string {
 	const mostGroups = 10 // a policy in Go can have a reason for each node
 	var parts []string
 	for _, g := range groups[:min(len(groups), mostGroups)] {
-		parts = append(parts, someNames(g.Nodes, mostLeftOut)+" ("+plain.Join(": ", plain.Clip(string(g.Reason)), WhyLeftOut(&s.Account, g.Reason))+")")
+		parts = append(parts, someNames(g.Nodes, mostLeftOut)+" ("+plain.Join(": ", plain.Clip(string(g.Reason)), s.ExplainLeftOut(g.Reason))+")")
 	}
 	if len(groups) > mostGroups {
 		parts = append(parts, "and more")

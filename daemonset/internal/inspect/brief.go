@@ -67,7 +67,7 @@ func RolloutExplains(r *daemonset.Rollout, reason daemonset.Reason) bool {
 
 // WhyLeftOut is [advice.WhyLeftOut].
 func WhyLeftOut(r *daemonset.Rollout, reason rollout.Reason) string {
-	return advice.WhyLeftOut(&r.Account, reason)
+	return advice.Reported(&r.Account, r.Message).ExplainLeftOut(reason)
 }
 
 // MainWait returns the first wait that is no consequence of other waits, or else the first one. The list must not be empty.
