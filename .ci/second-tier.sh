@@ -9,17 +9,38 @@ second_tier_tests=(
 	' (TestClaimsCanUseCPU|TestRollbackOfPodNetworkKeepsTheTemplate)$' # they need the k8s.io/api of "newest"
 )
 
-step_e2e-rest() {
+# The tests of examples/gitops that need a deploy tool.
+gitops_tests=(TestArgoCD TestArgoCDHealth TestFluxFiles TestFluxInstallsNothingOptional)
+
+# need_versions sets DAEMONPLAN_E2E_VERSIONS. Without micromamba, it excuses the tests that match the expression.
+need_versions() {
 	local versions status=0
-	[[ $(go env GOOS) == linux ]] || cannot_test "the kubelet needs Linux" ' Test(Kubelet|Diagnosis)$'
 	versions=$(.ci/kubernetes) || status=$?
 	case $status in
 	0) export DAEMONPLAN_E2E_VERSIONS=$versions ;;
-	3) cannot_test "no micromamba here, for Helm and older versions of Kubernetes" ' Test(HelmResults|OtherVersions|ClusterUpgrade)$' ;;
-	*) fail "cannot install Helm and older versions of Kubernetes" ;;
+	3) cannot_test "no micromamba here, for the deploy tools and older versions of Kubernetes" "$1" ;;
+	*) fail "cannot install the deploy tools and older versions of Kubernetes" ;;
 	esac
+}
+
+step_e2e-rest() {
+	[[ $(go env GOOS) == linux ]] || cannot_test "the kubelet needs Linux" ' Test(Kubelet|Diagnosis)$'
+	need_versions ' Test(HelmResults|OtherVersions|ClusterUpgrade)$'
 	# These tests measure memory, so the garbage collector keeps its defaults.
-	DAEMONPLAN_SECONDS=60 recorded go test -json -vet=off -timeout=90m -skip "$(pattern "${e2e_core[@]}")" ./examples/e2e/...
+	DAEMONPLAN_SECONDS=60 recorded go test -json -vet=off -timeout=90m -skip "$(pattern "${e2e_core[@]}" "${gitops_tests[@]}")" ./examples/e2e/...
+}
+
+# step_gitops runs without a network, because the controller of Argo CD serves its metrics on all addresses.
+step_gitops() {
+	need_versions "$(printf ' %s$\n' "${gitops_tests[@]}")"
+	[[ ${DAEMONPLAN_E2E_VERSIONS:-} ]] || return 0
+	need_ip
+	if .ci/only-loopback true; then
+		go_test_only "${gitops_tests[@]}" -- -exec "'$root/.ci/only-loopback'" ./examples/e2e
+	else
+		cannot_test "cannot make a network namespace here, for Argo CD" ' TestArgoCD$'
+		go_test -run "$(pattern "${gitops_tests[@]}")" ./examples/e2e
+	fi
 }
 
 # step_integration runs the integration suite of Kubernetes, and searches longer for a difference from the stock controller.

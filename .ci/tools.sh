@@ -70,6 +70,14 @@ need_browser() {
 	fi
 }
 
+# need_ip installs the program that .ci/only-loopback needs, if that is possible.
+need_ip() {
+	if ! command -v ip >/dev/null && can_use_apt; then
+		run apt-get update -q
+		run env DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends iproute2
+	fi
+}
+
 # need_promtool unpacks the package of Debian, because an installation would start a server. That of conda-forge has no promtool.
 need_promtool() {
 	local package=prometheus

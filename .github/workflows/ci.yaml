@@ -26,7 +26,7 @@ jobs:
     # As root on Debian, the gate installs its browser and promtool, and runs the images in a chroot.
     container:
       image: golang:1.26-bookworm
-      options: --init --shm-size=1g
+      options: --init --shm-size=1g --cap-add=SYS_ADMIN # for the network namespace of the step gitops
       volumes:
         - /usr/local/lib/android:/unused/android
         - /usr/share/dotnet:/unused/dotnet

@@ -1,8 +1,7 @@
 package e2e_test
 
 import (
-	"os"
-	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/daemonplan/daemonplan/rollout/policy"
@@ -16,40 +15,42 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// fluxCheck has the fields of a Kustomization that decide how Flux waits.
+// The folders of examples/gitops with a set-up for Flux.
+const fluxKustomization, fluxHelmRelease = gitopsFolder + "flux-kustomization/", gitopsFolder + "flux-helmrelease/"
+
+// fluxCheck has the fields of a Kustomization or a HelmRelease that decide how Flux waits.
 type fluxCheck struct {
-	Wait             bool            `json:"wait"`
-	Timeout          metav1.Duration `json:"timeout"`
-	HealthCheckExprs []struct {
-		APIVersion string `json:"apiVersion"`
-		Kind       string `json:"kind"`
-		Failed     string `json:"failed"`
-		Current    string `json:"current"`
-	} `json:"healthCheckExprs"`
+	Wait             bool                  // of a Kustomization
+	WaitStrategy     struct{ Name string } // of a HelmRelease
+	Timeout          metav1.Duration
+	HealthCheckExprs []struct{ APIVersion, Kind, Failed, Current string }
 }
 
-// deployPageYAML returns the blocks of docs/deploy-tools.md: the DaemonSet, and the check for Flux.
-func deployPageYAML(t *testing.T) (ds appsv1.DaemonSet, check fluxCheck) {
+// fluxCheckOf returns the check of a set-up, without the lines that contain one of the texts.
+func fluxCheckOf(t *testing.T, folder string, without ...string) fluxCheck {
 	t.Helper()
-	page, err := os.ReadFile("../../docs/deploy-tools.md")
-	require.NoError(t, err)
-	blocks := regexp.MustCompile("(?s)```yaml\n(.*?)```").FindAllSubmatch(page, -1)
-	require.Len(t, blocks, 2)
-	require.NoError(t, yaml.UnmarshalStrict(blocks[0][1], &ds))
-	var kustomization struct {
-		Spec fluxCheck `json:"spec"`
-	}
-	require.NoError(t, yaml.UnmarshalStrict(blocks[1][1], &kustomization))
-	require.Len(t, kustomization.Spec.HealthCheckExprs, 1)
-	return ds, kustomization.Spec
+	documents := strings.Split(withoutLines(t, readText(t, folder+"sync.yaml"), without...), "\n---\n")
+	var object struct{ Spec fluxCheck }
+	require.NoError(t, yaml.Unmarshal([]byte(documents[len(documents)-1]), &object))
+	require.Len(t, object.Spec.HealthCheckExprs, 1)
+	return object.Spec
 }
 
-// TestFluxCheckWaitsLongEnough compares the check with the policy on the same page.
+// fluxCheckWithConditions returns the check as users change it who have installed conditionsManifest.
+func fluxCheckWithConditions(t *testing.T) fluxCheck {
+	t.Helper()
+	return fluxCheckOf(t, fluxKustomization, "OnDelete")
+}
+
+// TestFluxCheckWaitsLongEnough compares the checks with the policy beside them. The other tests evaluate only the first check.
 func TestFluxCheckWaitsLongEnough(t *testing.T) {
 	t.Parallel()
-	ds, check := deployPageYAML(t)
+	check, ofHelm := fluxCheckOf(t, fluxKustomization), fluxCheckOf(t, fluxHelmRelease)
 	require.True(t, check.Wait, "otherwise a Kustomization never evaluates the expressions")
-	spec, err := policy.Parse([]byte(ds.Annotations[policy.Annotation]))
+	require.Equal(t, "poller", ofHelm.WaitStrategy.Name, "the same for a HelmRelease")
+	require.Equal(t, check.HealthCheckExprs, ofHelm.HealthCheckExprs)
+	require.Equal(t, check.Timeout, ofHelm.Timeout)
+	spec, err := policy.Parse([]byte(readDaemonSet(t, fluxKustomization+"agent/daemonset.yaml").Annotations[policy.Annotation]))
 	require.NoError(t, err)
 	require.Equal(t, policy.Production(), spec)
 	require.Positive(t, spec.BakeTime.Duration)

@@ -57,12 +57,12 @@ func newFlux(s *fixture) flux {
 }
 
 func (f flux) apply(ds *appsv1.DaemonSet) error {
-	_, err := f.applyAll(ds)
+	_, err := f.applyAll(f.manifestOf(ds))
 	return err
 }
 
 func (f flux) release(ds *appsv1.DaemonSet) error {
-	changes, err := f.applyAll(ds)
+	changes, err := f.applyAll(f.manifestOf(ds))
 	if err != nil {
 		return err
 	}
@@ -70,8 +70,8 @@ func (f flux) release(ds *appsv1.DaemonSet) error {
 }
 
 // applyAll has the clean-up of kustomize-controller. It removes the fields of each manager whose name starts with one of these names.
-func (f flux) applyAll(ds *appsv1.DaemonSet) (*ssa.ChangeSet, error) {
-	objects, err := ssautils.ReadObjects(strings.NewReader(f.manifestOf(ds)))
+func (f flux) applyAll(manifests string) (*ssa.ChangeSet, error) {
+	objects, err := ssautils.ReadObjects(strings.NewReader(manifests))
 	require.NoError(f.t, err)
 	require.NoError(f.t, normalize.UnstructuredList(objects))
 	f.manager.SetOwnerLabels(objects, daemonSetName, f.ns)

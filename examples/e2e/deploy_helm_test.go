@@ -21,10 +21,7 @@ type helm struct {
 
 // newHelm skips the test if versionsVariable is not set. A wrong path fails the test.
 func newHelm(s *fixture) helm {
-	h := helm{s, filepath.Join(binariesOf("helm"), "helm"), s.t.TempDir()}
-	if os.Getenv(versionsVariable) == "" {
-		s.t.Skipf("%s is not set; .ci/kubernetes installs Helm", versionsVariable)
-	}
+	h := helm{s, toolPath(s.t, "helm"), s.t.TempDir()}
 	require.NoError(s.t, os.MkdirAll(filepath.Join(h.folder, "chart", "templates"), 0o700))
 	require.NoError(s.t, os.WriteFile(filepath.Join(h.folder, "chart", "Chart.yaml"), []byte("{apiVersion: v2, name: agent, version: 1.0.0}"), 0o600))
 	return h

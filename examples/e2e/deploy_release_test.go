@@ -2,9 +2,9 @@ package e2e_test
 
 import (
 	"fmt"
-	"os"
 	"regexp"
 	"strings"
+	"testing"
 
 	"github.com/daemonplan/daemonplan/daemonset"
 	"github.com/daemonplan/daemonplan/daemonset/steer"
@@ -60,6 +60,22 @@ func fluxBadRelease(s policyFixture) {
 	s.hotfix(f, fluxManager)
 }
 
+// fluxRestart applies the manifest again after a restart, as each interval of Flux does.
+func fluxRestart(s policyFixture) {
+	f, ds := newFlux(s.fixture), s.version(recommendedPolicy)
+	s.deployFirst(f, ds)
+	s.mustShell("kubectl rollout restart daemonset agent")
+	require.NoError(s.t, f.apply(ds))
+	require.Empty(s.t, s.get().Spec.Template.Annotations, "Flux undoes a plain restart")
+	s.waitForPhase(steer.Complete)
+
+	before := s.uids()
+	s.mustShell(deployPageBlock(s.fixture, "rollout restart"))
+	require.NoError(s.t, f.apply(ds))
+	s.waitForPhase(steer.Complete)
+	assert.Zero(s.t, countSamePods(before, s.uids()))
+}
+
 // waitForRejection returns when the template is rejected, and the pods have the versions that the running program should leave.
 func (s policyFixture) waitForRejection(withSteering, withController string) {
 	s.t.Helper()
@@ -109,7 +125,7 @@ func (s *fixture) specManagers() (names []string) {
 	return names
 }
 
-// helmWithoutKeepSpec shows the conflict after a write of the template, and the repair of docs/deploy-tools.md.
+// helmWithoutKeepSpec shows the conflict after a write of the template, and the repair of docs/troubleshooting.md.
 func helmWithoutKeepSpec(s policyFixture) {
 	h := newHelm(s.fixture)
 	s.deployFirst(h, s.version(strictPolicy, hostPID))
@@ -128,9 +144,9 @@ func helmWithoutKeepSpec(s policyFixture) {
 	assert.Equal(s.t, stable, s.get().Spec.Template)
 
 	require.ErrorContains(s.t, h.apply(s.version(recommendedPolicy, image("fix"))), "conflict")
-	require.NoError(s.t, h.script(deployPageBlock(s.fixture, "--force-conflicts")))
+	require.NoError(s.t, h.script(pageBlock(s.t, "troubleshooting.md", "--force-conflicts")))
 	assert.True(s.t, s.get().Spec.Template.Spec.HostPID, "the restored field stays")
-	require.NoError(s.t, h.script(deployPageBlock(s.fixture, "hostPID")))
+	require.NoError(s.t, h.script(pageBlock(s.t, "troubleshooting.md", "hostPID")))
 	assert.NotContains(s.t, s.waitForPhase(steer.Complete), s.hashOf(badImage))
 	assert.Equal(s.t, "fix:3", s.versions())
 	assert.False(s.t, s.get().Spec.Template.Spec.HostPID)
@@ -194,17 +210,20 @@ func sickNodePipeline(s policyFixture) {
 	s.waitForVersions("v2:4")
 }
 
-// deployPageBlock returns the only indented block of docs/deploy-tools.md that contains a text.
 func deployPageBlock(s *fixture, text string) string {
 	s.t.Helper()
-	page, err := os.ReadFile("../../docs/deploy-tools.md")
-	require.NoError(s.t, err)
+	return pageBlock(s.t, "deploy-tools.md", text)
+}
+
+// pageBlock returns the only indented block of a page of the manual that contains a text.
+func pageBlock(t *testing.T, page, text string) string {
+	t.Helper()
 	var found []string
-	for _, block := range regexp.MustCompile(`\n(\n {4}\w.*)+`).FindAllString(string(page), -1) {
+	for _, block := range regexp.MustCompile(`\n(\n {4}\w.*)+`).FindAllString(readText(t, "../../docs/"+page), -1) {
 		if strings.Contains(block, text) {
 			found = append(found, block)
 		}
 	}
-	require.Len(s.t, found, 1, text)
+	require.Len(t, found, 1, text)
 	return found[0]
 }

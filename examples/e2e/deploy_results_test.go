@@ -25,7 +25,7 @@ func TestResultsBeforeSteerResponds(t *testing.T) {
 	s := newSteeredFixture(t, "no-response")
 	controllers()[1].run(t, s.plane, launch{replica: "-no-response"})
 	f := newFlux(s.fixture)
-	_, check := deployPageYAML(t)
+	check := fluxCheckWithConditions(t)
 	results := func() string {
 		var ds *appsv1.DaemonSet
 		s.eventually("the controller has observed the spec", func() (bool, string) {
@@ -50,6 +50,7 @@ func TestResultsBeforeSteerResponds(t *testing.T) {
 
 	require.NoError(t, process.Stop())
 	assert.Equal(t, fails, deploy(image("fix")), "without the admission policy, a good hotfix fails")
+	assert.Equal(t, kstatus.InProgressStatus, fluxCheckOf(t, fluxKustomization).status(t, s.get()), "but not with the unchanged check")
 	s.installConditionsPolicy()
 	assert.Equal(t, waits, deploy(s.crashing()), "the rejected template again")
 	require.NoError(t, process.Start())
@@ -134,7 +135,7 @@ func (s policyFixture) badVersion(number int) *appsv1.DaemonSet {
 // assertStoredResults checks every stored version of the DaemonSet, because a tool sees a wrong one only by chance.
 func (s *fixture) assertStoredResults() {
 	s.t.Helper()
-	_, check := deployPageYAML(s.t)
+	check := fluxCheckWithConditions(s.t)
 	seen := map[kstatus.Status]int{}
 	for _, change := range s.witness.History().InOrder() {
 		ds, ok := change.Object.(*appsv1.DaemonSet)

@@ -27,6 +27,7 @@ func deployScenarios() []policyScenario {
 	return []policyScenario{
 		{"helm-bad-release", 3, helmBadRelease},
 		{"flux-bad-release", 3, fluxBadRelease},
+		{"flux-restart", 3, fluxRestart},
 		{"helm-orders", 4, func(s policyFixture) { s.survive(newHelm(s.fixture), pauseWithPlugin, s.follow) }},
 		{"flux-orders", 4, func(s policyFixture) { s.survive(newFlux(s.fixture), pauseWithPlugin, s.approveWithKubectl) }},
 		{"flux-other-orders", 4, func(s policyFixture) { s.survive(newFlux(s.fixture), pauseWithKubectl, s.approveWithPlugin) }},

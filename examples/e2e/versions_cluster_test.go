@@ -12,7 +12,7 @@ import (
 	"github.com/daemonplan/daemonplan/examples/e2e/controlplane"
 )
 
-// versionsVariable is the environment variable that names a folder with other versions of Kubernetes, and Helm.
+// versionsVariable is the environment variable that names a folder with other versions of Kubernetes, and the deploy tools.
 const versionsVariable = "DAEMONPLAN_E2E_VERSIONS"
 
 // installedVersions returns the names of the versions, such as v1.25. It skips the test if the variable is not set.
@@ -35,6 +35,15 @@ func installedVersions(t *testing.T) []string {
 }
 
 func binariesOf(name string) string { return filepath.Join(os.Getenv(versionsVariable), name, "bin") }
+
+// toolPath returns the path of a program that .ci/kubernetes installs. It skips the test if versionsVariable is not set.
+func toolPath(t *testing.T, name string) string {
+	t.Helper()
+	if os.Getenv(versionsVariable) == "" {
+		t.Skipf("%s is not set; .ci/kubernetes installs %s", versionsVariable, name)
+	}
+	return filepath.Join(binariesOf(name), name)
+}
 
 // steerProcess returns the process of examples/steer without starting it. Its lease has the default durations.
 func steerProcess(t *testing.T, plane *controlplane.Plane, args ...string) *controlplane.Process {

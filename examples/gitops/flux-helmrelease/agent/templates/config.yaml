@@ -1,0 +1,18 @@
+# The stable pods and a rollback still need the old objects. unused.sh finds them later by the label.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ include "agent.configName" . }}
+  labels: {generated-for: agent}
+  annotations:
+    helm.sh/resource-policy: keep
+data: {{ toJson .Values.config }}
+---
+apiVersion: v1
+kind: Secret
+metadata:
+  name: {{ include "agent.secretName" . }}
+  labels: {generated-for: agent}
+  annotations:
+    helm.sh/resource-policy: keep
+stringData: {{ toJson .Values.secret }}
