@@ -21,6 +21,6 @@ func (c *Change) warnAboutForce() {
 	if deploytool.HasSyncOption(&c.basis.ObjectMeta, replaceOption) {
 		when = "in each sync"
 	}
-	c.warn("With " + forceOption + ", Argo CD deletes the DaemonSet " + when + ". All nodes then get the template at once, without a canary, " +
-		"and even after a pause or an abort. Remove that option from the annotation " + deploytool.SyncOptions + ", in Git and in the cluster.")
+	c.warn("With " + forceOption + ", Argo CD deletes the DaemonSet " + when + ". All nodes then get the template at once, without a canary. " +
+		"Even an abort holds only if you remove that option from the annotation " + deploytool.SyncOptions + ", in Git and in the cluster.")
 }

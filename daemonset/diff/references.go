@@ -29,9 +29,8 @@ func (c *comparison) stillNeeded(revisions []*appsv1.ControllerRevision) []corev
 	if undoes := c.report.Template.Rollback && c.after.plan.Revision.Hash == r.Stable; !undoes && !r.IsRejected() {
 		maps.Copy(needed, referencesOf(c.before.ds.Spec.Template))
 	}
-	for ref := range referencesOf(c.after.ds.Spec.Template) {
-		delete(needed, ref)
-	}
+	used := referencesOf(c.after.ds.Spec.Template)
+	maps.DeleteFunc(needed, func(ref corev1.ObjectReference, _ bool) bool { return used[ref] })
 	return slices.SortedFunc(maps.Keys(needed), func(a, b corev1.ObjectReference) int {
 		return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Name, b.Name))
 	})
@@ -58,8 +57,8 @@ func referencesOf(template any) references {
 func (r references) collect(parent, key string, value any) {
 	switch v := value.(type) {
 	case map[string]any:
-		for name, field := range v {
-			r.collect(key, name, field)
+		for _, name := range slices.Sorted(maps.Keys(v)) {
+			r.collect(key, name, v[name])
 		}
 	case []any:
 		for _, item := range v {

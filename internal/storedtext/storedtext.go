@@ -8,6 +8,8 @@ const (
 	ReplacingPod = "Replacing pod "                      // begins the event about a pod that is deleted, because its patch is invalid
 	TwoPrograms  = "two programs steer this DaemonSet: " // in the phase OtherProgram, before "NAME and NAME. "
 
+	SickBeforeUpdate = "the daemon was broken there before the update, and still is" // after the names of left-out nodes, and "(Sick: "
+
 	CreatePull = "create pull pod"
 	SetRequest = "change the request of pod"
 	UpdatePod  = "patch pod"

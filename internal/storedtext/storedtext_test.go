@@ -14,4 +14,5 @@ func TestReleasedWords(t *testing.T) {
 	assert.Equal(t, "refuses to change the request of pod", storedtext.RefusesTo+storedtext.SetRequest)
 	assert.Equal(t, "refuses to patch pod", storedtext.RefusesTo+storedtext.UpdatePod)
 	assert.Equal(t, "Replacing pod ", storedtext.ReplacingPod)
+	assert.Equal(t, "the daemon was broken there before the update, and still is", storedtext.SickBeforeUpdate)
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/daemonplan/daemonplan/internal/pulls"
+	"github.com/daemonplan/daemonplan/internal/storedtext"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -36,7 +37,7 @@ func (s *Shown) Add(node, next string, isDown bool) { //nolint:revive // a fact 
 
 // Reported returns what an account and its message, which can come from a cluster, show of their situation.
 func Reported(a *rollout.Account, message string) *Situation {
-	return &Situation{Account: *a, Rules: &rollout.Rules{}, IsUpdate: strings.Contains(message, sickBeforeUpdate)}
+	return &Situation{Account: *a, Rules: &rollout.Rules{}, IsUpdate: strings.Contains(message, storedtext.SickBeforeUpdate)}
 }
 
 // Brief returns a message without the sentences that the rest of a text says more exactly. A stored message needs them, because it

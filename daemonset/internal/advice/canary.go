@@ -13,9 +13,9 @@ func (s *Situation) noCanaryMessage() string {
 	case s.TooManyPools:
 		return "The label of canary.perLabel has too many values. Choose the label of your node pools."
 	case !hasLabels:
-		return "No node can try the new template now. Check whether the nodes are down, tainted or left out."
+		return "No node can try the new template now. Check whether the nodes are down or tainted, or their pods fail."
 	case s.StageSelectsNode:
-		return "The nodes of " + stage + " cannot try the new template now. Check whether they are down, tainted or left out, or select other nodes."
+		return "The nodes of " + stage + " cannot try the new template now. Check whether they are down or tainted, or their pods fail."
 	}
 	return "No eligible node has the labels of " + stage + ". Correct the rollout policy, or label a node if these labels are your own."
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/daemonplan/daemonplan/daemonset/internal/plain"
+	"github.com/daemonplan/daemonplan/internal/storedtext"
 	"github.com/daemonplan/daemonplan/rollout"
 )
 
@@ -189,14 +190,12 @@ func WithoutNodes(groups []rollout.NodeGroup, nodes []string) (rest []rollout.No
 	return rest
 }
 
-const sickBeforeUpdate = "the daemon was broken there before the update, and still is"
-
 // ExplainLeftOut explains a reason for which nodes are left out. It is empty if the word says enough.
 func (s *Situation) ExplainLeftOut(reason rollout.Reason) string {
 	switch reason {
 	case rollout.Sick:
 		if s.IsUpdate {
-			return sickBeforeUpdate
+			return storedtext.SickBeforeUpdate
 		}
 		return "the daemon is broken there, which does not count as a failed update"
 	case rollout.PodBroken:

@@ -65,9 +65,13 @@ func RolloutExplains(r *daemonset.Rollout, reason daemonset.Reason) bool {
 	return IsBaking(r) || r.Phase == rollout.AwaitingApproval || r.Phase == rollout.AwaitingAnalysis
 }
 
-// WhyLeftOut is [advice.WhyLeftOut].
+// WhyLeftOut is [advice.Situation.ExplainLeftOut].
 func WhyLeftOut(r *daemonset.Rollout, reason rollout.Reason) string {
-	return advice.Reported(&r.Account, r.Message).ExplainLeftOut(reason)
+	s := advice.Reported(&r.Account, r.Message)
+	if !r.WayBack && r.Stable != "" { // a release is on trial, even if the message lists no nodes, as after a rejection
+		s.IsUpdate = true
+	}
+	return s.ExplainLeftOut(reason)
 }
 
 // MainWait returns the first wait that is no consequence of other waits, or else the first one. The list must not be empty.
