@@ -26,7 +26,8 @@ jobs:
     # As root on Debian, the gate installs its browser and promtool, and runs the images in a chroot.
     container:
       image: golang:1.26-bookworm
-      options: --init --shm-size=1g --cap-add=SYS_ADMIN # for the network namespace of the step gitops
+      # The second tier needs the capabilities to make a network namespace for Argo CD.
+      options: --init --shm-size=1g ${{ github.event_name != 'pull_request' && '--cap-add=SYS_ADMIN --cap-add=NET_ADMIN' || '' }}
       volumes:
         - /usr/local/lib/android:/unused/android
         - /usr/share/dotnet:/unused/dotnet
@@ -53,6 +54,9 @@ jobs:
           generate-run-shell: false
       # Without micromamba, the gate would skip tests and still pass.
       - run: micromamba --version
+      # The same holds for the namespace.
+      - if: env.TIERS == 'all'
+        run: unshare --net true
       - id: go
         run: printf 'version=%s\nday=%s\n' "$(go env GOVERSION)" "$(date +%F)" >>"$GITHUB_OUTPUT"
       # The cache has modules, compiled packages, tools and released programs, but no results of tests.

@@ -39,7 +39,7 @@ func fluxCheckOf(t *testing.T, folder string, without ...string) fluxCheck {
 // fluxCheckWithConditions returns the check as users change it who have installed conditionsManifest.
 func fluxCheckWithConditions(t *testing.T) fluxCheck {
 	t.Helper()
-	return fluxCheckOf(t, fluxKustomization, "OnDelete")
+	return fluxCheckOf(t, fluxKustomization, "!=")
 }
 
 // TestFluxCheckWaitsLongEnough compares the checks with the policy beside them. The other tests evaluate only the first check.

@@ -125,7 +125,7 @@ func (s *fixture) specManagers() (names []string) {
 	return names
 }
 
-// helmWithoutKeepSpec shows the conflict after a write of the template, and the repair of docs/troubleshooting.md.
+// helmWithoutKeepSpec shows the conflict after a write of the template, and the repair of docs/helm.md.
 func helmWithoutKeepSpec(s policyFixture) {
 	h := newHelm(s.fixture)
 	s.deployFirst(h, s.version(strictPolicy, hostPID))
@@ -144,9 +144,9 @@ func helmWithoutKeepSpec(s policyFixture) {
 	assert.Equal(s.t, stable, s.get().Spec.Template)
 
 	require.ErrorContains(s.t, h.apply(s.version(recommendedPolicy, image("fix"))), "conflict")
-	require.NoError(s.t, h.script(pageBlock(s.t, "troubleshooting.md", "--force-conflicts")))
+	require.NoError(s.t, h.script(pageBlock(s.t, "helm.md", "--force-conflicts")))
 	assert.True(s.t, s.get().Spec.Template.Spec.HostPID, "the restored field stays")
-	require.NoError(s.t, h.script(pageBlock(s.t, "troubleshooting.md", "hostPID")))
+	require.NoError(s.t, h.script(pageBlock(s.t, "helm.md", "hostPID")))
 	assert.NotContains(s.t, s.waitForPhase(steer.Complete), s.hashOf(badImage))
 	assert.Equal(s.t, "fix:3", s.versions())
 	assert.False(s.t, s.get().Spec.Template.Spec.HostPID)
@@ -186,10 +186,10 @@ func (s *fixture) hashOf(version string) string {
 	return ""
 }
 
-// sickNodePipeline runs the pipeline of docs/deploy-tools.md in a cluster in which helm --wait cannot succeed.
+// sickNodePipeline runs the pipeline of docs/helm.md in a cluster in which helm --wait cannot succeed.
 func sickNodePipeline(s policyFixture) {
 	s.allowed = append(s.allowed, witness.OverBudget) // the sick node uses no budget
-	h, commands := newHelm(s.fixture), deployPageBlock(s.fixture, "--watch")
+	h, commands := newHelm(s.fixture), pageBlock(s.t, "helm.md", "--watch")
 	require.NoError(s.t, h.apply(s.version(recommendedPolicy, crashesOn("v1", s.node(0)))))
 	s.waitForStatus(allButOneReady(4))
 	s.waitUntilStable()

@@ -70,7 +70,7 @@ func TestResultsBeforeSteerResponds(t *testing.T) {
 	require.NoError(t, process.Stop())
 	assert.Equal(t, waits, deploy(image("fix"), func(ds *appsv1.DaemonSet) { ds.Spec.RevisionHistoryLimit = new(int32(20)) }), "the last success does not count")
 	require.NoError(t, process.Start())
-	s.mustShell(deployPageBlock(s.fixture, "RolledOut"))
+	s.mustShell(pageBlock(t, "helm.md", "RolledOut"))
 	assert.Equal(t, succeeds, results())
 	for _, c := range s.get().Status.Conditions {
 		assert.False(t, c.LastTransitionTime.IsZero(), c.Type)

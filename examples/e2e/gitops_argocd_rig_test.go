@@ -59,7 +59,7 @@ echo '{"apiVersion": "argoproj.io/v1alpha1", "kind": "AppProject", "metadata": {
 }
 
 // argoApp is an Application with its own Git repository, which is a copy of argoFolder. Beside the DaemonSet, the repository has
-// a ConfigMap in a later sync wave. Its name changes with each release, so that Argo CD must prune it.
+// two ConfigMaps that show the release. One is in a later sync wave. The other changes its name, so that Argo CD must prune it.
 type argoApp struct {
 	policyFixture
 	repository string
@@ -69,7 +69,7 @@ type argoApp struct {
 func newArgoApp(s policyFixture, spec string) argoApp {
 	a := argoApp{s, copyOf(s.t, argoFolder)}
 	s.adaptDaemonSet(a.repository+"agent/daemonset.yaml", spec)
-	a.replace("agent/kustomization.yaml", "resources:", "resources:\n  - later.yaml")
+	a.replace("agent/kustomization.yaml", "resources:", "resources:\n  - markers.yaml")
 	a.replace("application.yaml", `https://git\S+`, "file://"+filepath.Clean(a.repository))
 	a.replace("application.yaml", "name: agent", "name: "+s.ns)
 	a.replace("application.yaml", "namespace: agent", "namespace: "+s.ns)
@@ -109,8 +109,14 @@ func (a argoApp) git(args ...string) string {
 
 func (a argoApp) writeRelease(version string) {
 	a.setRelease(a.repository+"agent/", version)
-	writeText(a.t, a.repository+"agent/later.yaml", fmt.Sprintf(
-		"apiVersion: v1\nkind: ConfigMap\nmetadata: {name: after-%s, labels: {wave: later}, annotations: {argocd.argoproj.io/sync-wave: '1'}}", version))
+	writeText(a.t, a.repository+"agent/markers.yaml", fmt.Sprintf(`apiVersion: v1
+kind: ConfigMap
+metadata: {name: first-%[1]s, labels: {release: %[1]s}}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: later, labels: {release: %[1]s}, annotations: {argocd.argoproj.io/sync-wave: "1"}}
+`, version))
 }
 
 func (a argoApp) release(version string) {
@@ -143,10 +149,7 @@ type argoStatus struct {
 	Sync           struct{ Status, Revision string }
 	Health         struct{ Status string }
 	Conditions     []struct{ Message string }
-	OperationState struct {
-		Phase, Message string
-		RetryCount     int
-	}
+	OperationState struct{ Phase, Message string }
 }
 
 func (a argoApp) status() argoStatus {
@@ -175,15 +178,27 @@ func (a argoApp) waitForSuccess(version string) {
 	})
 	a.waitFor("Healthy", "Succeeded")
 	require.Equal(a.t, fmt.Sprint(version, ":", len(a.nodes())), a.versions())
-	require.Equal(a.t, []string{"after-" + version}, a.laterWave())
+	a.requireWaves(version, version)
+	a.requireNoSyncGivenUp()
 }
 
-// laterWave returns the names of the ConfigMaps of the later sync wave.
-func (a argoApp) laterWave() (names []string) {
-	list, err := a.client.CoreV1().ConfigMaps(a.ns).List(a.ctx, metav1.ListOptions{LabelSelector: "wave=later"})
+// requireWaves requires the releases that the two sync waves have applied, and that the first one has pruned.
+func (a argoApp) requireWaves(first, later string) {
+	a.t.Helper()
+	list, err := a.client.CoreV1().ConfigMaps(a.ns).List(a.ctx, metav1.ListOptions{LabelSelector: "release"})
 	require.NoError(a.t, err)
+	var releases []string
 	for _, configMap := range list.Items {
-		names = append(names, configMap.Name)
+		releases = append(releases, configMap.Labels["release"])
 	}
-	return names
+	require.Equal(a.t, []string{first, later}, releases)
+}
+
+// requireNoSyncGivenUp fails if a sync has used up its retries. Without retry.refresh, a revert or a hotfix waits for that.
+func (a argoApp) requireNoSyncGivenUp() {
+	a.t.Helper()
+	failed := metav1.ListOptions{FieldSelector: "type=Warning,reason=OperationCompleted,involvedObject.name=" + a.ns}
+	list, err := a.client.CoreV1().Events("argocd").List(a.ctx, failed)
+	require.NoError(a.t, err)
+	require.Empty(a.t, list.Items)
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/daemonplan/daemonplan/daemonset/steer"
 	"github.com/daemonplan/daemonplan/rollout/policy"
@@ -37,6 +38,7 @@ func TestArgoCD(t *testing.T) {
 			{"revert-without-abort", 2, argoRevertWithoutAbort},
 			{"retry", 3, argoRetry},
 			{"pod-breaks-later", 4, argoPodBreaksLater},
+			{"pod-breaks-soon", 4, argoPodBreaksSoon},
 			{"replace", 3, argoReplace},
 			{"force", 3, argoForce},
 		})
@@ -56,7 +58,7 @@ func (a argoApp) bake() {
 	a.release("v2")
 	a.waitForMessage(steer.CanaryIncomplete, "baking until")
 	a.waitFor("Progressing", "Running")
-	assert.NotContains(a.t, a.laterWave(), "after-v2")
+	a.requireWaves("v2", "v1")
 	assert.Zero(a.t, a.missingReferences())
 }
 
@@ -67,14 +69,7 @@ func (a argoApp) crash() {
 	nodes := len(a.nodes())
 	a.waitForRejection(fmt.Sprint("bad:1 v1:", nodes-1), fmt.Sprint("v1:", nodes))
 	a.waitFor("Degraded", "Running")
-	assert.NotContains(a.t, a.laterWave(), "after-"+badImage)
-}
-
-// waitForRetryWith waits for a release that follows a failed one. Without retry.refresh, only a new sync would bring it.
-func (a argoApp) waitForRetryWith(version string) {
-	a.t.Helper()
-	a.waitForSuccess(version)
-	assert.Positive(a.t, a.status().OperationState.RetryCount)
+	a.requireWaves(badImage, "v1")
 }
 
 func argoGoodRelease(s policyFixture) {
@@ -82,7 +77,7 @@ func argoGoodRelease(s policyFixture) {
 	a.release("v2")
 	a.waitFor("Suspended", "Running")
 	assert.Equal(s.t, "v1:3 v2:1", s.versions())
-	assert.NotContains(s.t, a.laterWave(), "after-v2")
+	a.requireWaves("v2", "v1")
 	s.mustShell("kubectl dsplan approve agent")
 	a.waitForSuccess("v2")
 }
@@ -92,7 +87,7 @@ func argoCrashAndRevert(s policyFixture) {
 	a.crash()
 	assert.Zero(s.t, s.missingReferences())
 	a.revert()
-	a.waitForRetryWith("v1")
+	a.waitForSuccess("v1")
 	s.assertEverRan(badImage, 1)
 	s.assertCleanUp(badImage)
 }
@@ -109,7 +104,7 @@ func argoHotfix(s policyFixture) {
 	a := newArgoApp(s, recommendedPolicy).install()
 	a.crash()
 	a.release("fix")
-	a.waitForRetryWith("fix")
+	a.waitForSuccess("fix")
 	s.assertEverRan(badImage, 1)
 }
 
@@ -118,7 +113,7 @@ func argoRevertDuringBake(s policyFixture) {
 	a.bake()
 	s.runAsUser(".", deployPageBlock(s.fixture, "abort"))
 	a.revert()
-	a.waitForRetryWith("v1")
+	a.waitForSuccess("v1")
 	s.assertEverRan("v2", 1)
 }
 
@@ -132,7 +127,7 @@ func argoRevertWithoutAbort(s policyFixture) {
 	s.settlesIn(steer.Paused)
 	assert.EqualValues(s.t, 2, s.get().Generation, "the revert has not arrived")
 	s.abort("")
-	a.waitForRetryWith("v1")
+	a.waitForSuccess("v1")
 	s.assertEverRan("v2", 1)
 }
 
@@ -147,19 +142,34 @@ func argoRetry(s policyFixture) {
 	a.waitForSuccess("v2")
 }
 
-// argoPodBreaksLater commits another object while a pod is broken. That sync must end, or it would hold the next release.
-func argoPodBreaksLater(s policyFixture) {
-	s.allowed = append(s.allowed, witness.OverBudget) // the sick node uses no budget
-	a := newArgoApp(s, strings.Replace(recommendedPolicy, "deadline: 5m", "deadline: 30s", 1)).install()
+// breakPodAfterRelease crashes one pod of v2 at this age, and then commits a change of other objects.
+// That sync waits for the DaemonSet, and must not hold the next release.
+func breakPodAfterRelease(s policyFixture, deadline, age time.Duration) argoApp {
+	s.allowed = append(s.allowed, witness.OverBudget) // the broken node uses no budget
+	a := newArgoApp(s, strings.Replace(recommendedPolicy, "5m", deadline.String(), 1)).install()
 	a.release("v2")
 	a.waitForSuccess("v2")
 	s.waitUntilStable()
+	time.Sleep(age)
 	s.setRestarts(s.pods()[s.node(3)], 3, corev1.ConditionFalse)
 	s.waitForStatus(allButOneReady(4))
-	a.replace("agent/later.yaml", "wave: later", "wave: later, other: label")
+	a.replace("agent/markers.yaml", "labels: {", "labels: {other: label, ")
 	a.commit()
+	return a
+}
+
+func argoPodBreaksLater(s policyFixture) {
+	a := breakPodAfterRelease(s, 20*time.Second, 42*time.Second)
+	s.waitForMessage(steer.Complete, "left out: "+s.node(3)+" (PodBroken")
 	a.waitForSuccess("v2")
-	s.waitForMessage(steer.Complete, "left out: "+s.node(3))
+	a.release("v3")
+	a.waitForSuccess("v3")
+}
+
+// argoPodBreaksSoon breaks the pod within two deadlines, so that its node is not left out.
+func argoPodBreaksSoon(s policyFixture) {
+	a := breakPodAfterRelease(s, time.Minute, 0)
+	a.waitFor("Degraded", "Running")
 	a.release("v3")
 	a.waitForSuccess("v3")
 }

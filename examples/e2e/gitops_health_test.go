@@ -44,6 +44,7 @@ func healthOfPhases(t *testing.T) map[string]string {
 }
 
 // inPhase returns the steered DaemonSet of the set-ups, with the conditions that the programs write. One of its pods is unavailable.
+// The wanted health decides whether it is Stalled, so these tests do not show which phases the programs stall.
 func inPhase(t *testing.T, phase, health string) *appsv1.DaemonSet {
 	t.Helper()
 	ds := readDaemonSet(t, argoFolder+"agent/daemonset.yaml")

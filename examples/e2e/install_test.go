@@ -38,7 +38,7 @@ func TestInstall(t *testing.T) {
 	page, err := os.ReadFile("../../docs/install.md")
 	require.NoError(t, err)
 	blocks := regexp.MustCompile("(?s)```yaml\n(.*?)```").FindAllStringSubmatch(string(page), -1)
-	require.Len(t, blocks, 5, "steer, the patch for its guard, its optional parts, controller and Prometheus")
+	require.Len(t, blocks, 4, "steer, the patch for its guard, controller and Prometheus")
 	steer, controller := installation{plane, "steer", "kube-system"}, installation{plane, "controller", "daemonplan-system"}
 	steer.kubectl(t, "label", "namespace", "kube-system", "pod-security.kubernetes.io/enforce=restricted")
 	steer.kubectl(t, "create", "serviceaccount", "default")
@@ -46,7 +46,7 @@ func TestInstall(t *testing.T) {
 	require.NoError(t, err)
 	steer.kubectl(t, "patch", "node", "a", "-p", `{"spec": {"taints": null}}`)
 
-	controller.kustomize(t, blocks[3][1])
+	controller.kustomize(t, blocks[2][1])
 	assert.Contains(t, controller.admitted(t, "registry.example/team/daemonplan-controller:v1").Args, "--dry-run")
 	assert.NotContains(t, steer.kustomize(t, blocks[0][1]+blocks[1][1]), "guard")
 	t.Run("metrics of controller", controller.testMetrics)
@@ -58,12 +58,14 @@ func TestInstall(t *testing.T) {
 	steer.admitted(t, "registry.example/daemonplan-steer:v0")
 	controller.kubectl(t, "apply", "-f", "../controller/manifests")
 	controller.admitted(t, "registry.example/daemonplan-controller:v0")
-	steer.testOptionalParts(t, blocks[2][1], objects)
+	steer.testOptionalParts(t, string(page), objects)
 }
 
 // testOptionalParts compares a kustomization that has both parts, or one of them, with the files. The objects are the required ones.
-func (i installation) testOptionalParts(t *testing.T, kustomization, objects string) {
+func (i installation) testOptionalParts(t *testing.T, page, objects string) {
 	t.Helper()
+	folders := regexp.MustCompile(`\.\./examples/steer[/\w]*`).FindAllString(page, 3)
+	kustomization := "resources:\n- " + strings.Join(folders, "\n- ")
 	for path, without := range map[string][]string{"": nil, "methods.yaml": {"conditions"}, "conditions.yaml": {"methods"}} {
 		want := objects + i.kubectl(t, "apply", "-o=name", "-f", "../steer/manifests/optional/"+path)
 		assert.ElementsMatch(t, strings.Fields(want), strings.Fields(i.kustomize(t, withoutLines(t, kustomization, without...))), path)

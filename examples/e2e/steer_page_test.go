@@ -170,7 +170,7 @@ func pageCommands(t *testing.T, file string) []string {
 // documentedWait returns the command that waits for the condition RolledOut.
 func documentedWait(t *testing.T) string {
 	t.Helper()
-	commands := pageCommands(t, "../../docs/deploy-tools.md")
+	commands := pageCommands(t, "../../docs/helm.md")
 	commands = slices.DeleteFunc(commands, func(command string) bool { return !strings.HasPrefix(command, "kubectl wait") })
 	require.Len(t, commands, 1)
 	return commands[0]

@@ -14,7 +14,7 @@ spec:
     namespace: agent
   syncPolicy:
     automated: {prune: true, selfHeal: true}
-    # Do not add Replace=true, which ends a pause, or Force=true, which skips the canary.
+    # Do not add Replace=true, which ends a pause. With Force=true too, there is no canary.
     syncOptions: [CreateNamespace=true]
     # Without refresh, each retry of a failed sync takes the bad commit again, and a revert or a hotfix waits.
     retry: {limit: 5, refresh: true}

@@ -27,6 +27,9 @@ spec:
       reconcileStrategy: Revision # otherwise a commit arrives only with another version of the chart
   interval: 10m
   driftDetection: {mode: enabled}
+  # With the gate, any request to reconcile cancels the check and fails the release. Trying again does not restart the canary.
+  install: {strategy: {name: RetryOnFailure}}
+  upgrade: {strategy: {name: RetryOnFailure}}
   waitStrategy: {name: poller}
   timeout: 1h # for the whole update
   # The check applies to all DaemonSets of the folder agent, so each needs a policy.
@@ -37,7 +40,7 @@ spec:
         has(status.conditions) &&
         status.conditions.exists(c, c.type == 'RolledOut' && c.reason == 'Generation' + string(metadata.generation))
       # Under steer, Stalled can be left from the last release, and would fail its hotfix. So a bad release runs into the timeout.
-      # If you have installed steer's optional part "conditions", remove the line with OnDelete.
+      # If you have installed steer's optional part "conditions", remove the line with "!=".
       failed: >-
         spec.updateStrategy.type != 'OnDelete' &&
         has(status.conditions) &&

@@ -35,7 +35,7 @@ spec:
         has(status.conditions) &&
         status.conditions.exists(c, c.type == 'RolledOut' && c.reason == 'Generation' + string(metadata.generation))
       # Under steer, Stalled can be left from the last release, and would fail its hotfix. So a bad release runs into the timeout.
-      # If you have installed steer's optional part "conditions", remove the line with OnDelete.
+      # If you have installed steer's optional part "conditions", remove the line with "!=".
       failed: >-
         spec.updateStrategy.type != 'OnDelete' &&
         has(status.conditions) &&

@@ -4,5 +4,5 @@ kind: Kustomization
 resources:
   - ../../manifests/optional
 patches:
-  - target: {name: daemonplan-steer-methods}
+  - target: {group: rbac.authorization.k8s.io}
     patch: "{$patch: delete, kind: Any, metadata: {name: any}}"

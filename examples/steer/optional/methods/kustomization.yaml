@@ -4,5 +4,5 @@ kind: Kustomization
 resources:
   - ../../manifests/optional
 patches:
-  - target: {name: daemonplan-steer-conditions}
+  - target: {group: admissionregistration.k8s.io}
     patch: "{$patch: delete, kind: Any, metadata: {name: any}}"
