@@ -17,7 +17,7 @@ func (c *Change) warnAboutForce() {
 	if !deploytool.HasSyncOption(&c.basis.ObjectMeta, forceOption) {
 		return
 	}
-	when := "if the API server refuses a change"
+	when := "if the API server refuses a change, or if its Application has " + replaceOption
 	if deploytool.HasSyncOption(&c.basis.ObjectMeta, replaceOption) {
 		when = "in each sync"
 	}

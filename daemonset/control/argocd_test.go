@@ -15,7 +15,7 @@ func TestSyncOptionsOfArgoCD(t *testing.T) {
 		endsPause   = `With Replace=true, .*ends this pause.* abort it instead\.`
 		endsPolicy  = `With Replace=true, .*ends a pause, and removes a rollout policy that is not in Git\.`
 		deletes     = `With Force=true, .* in each sync\. .*without a canary\. Even an abort holds only if you remove.*`
-		mayDelete   = `With Force=true, .* if the API server refuses a change\. .*without a canary.*`
+		mayDelete   = `With Force=true, .* if the API server refuses a change, or if its Application has Replace=true\. .*without a canary.*`
 		syncOptions = "argocd.argoproj.io/sync-options"
 	)
 	for _, tt := range []struct{ options, pause, steer, abort string }{

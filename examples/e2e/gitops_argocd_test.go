@@ -197,9 +197,11 @@ func argoReplace(s policyFixture) {
 	s.assertEverRan("v2", 1)
 }
 
-// argoForce shows that the warning is true: all nodes get a crashing release.
+// argoForce shows that the warning is true: all nodes get a crashing release, also if only the Application has Replace=true.
 func argoForce(s policyFixture) {
-	a := newArgoApp(s, recommendedPolicy).withSyncOptions("Force=true,Replace=true").install()
+	a := newArgoApp(s, recommendedPolicy).withSyncOptions("Force=true")
+	a.replace("application.yaml", "CreateNamespace=true", "Replace=true")
+	a.install()
 	assert.Regexp(s.t, "warning: With Force=true.* without a canary", s.mustShell(pauseWithPlugin+" 2>&1"))
 	a.release(badImage)
 	s.eventually("all nodes have got the release", func() (bool, string) {

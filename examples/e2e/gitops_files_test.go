@@ -124,6 +124,7 @@ func (s *fixture) assertCleanUp(reverted string) {
 	s.t.Helper()
 	command := deployPageBlock(s, "unused.sh")
 	assert.Empty(s.t, s.runAsUser("../..", command), "a revision names each object")
+	assert.Equal(s.t, "usage: unused.sh -n NAMESPACE\n2\n", s.runAsUser(gitopsFolder, "./unused.sh -n agent -l generated-for || echo $?"))
 	s.kubectl("", "delete", "controllerrevision", daemonSetName+"-"+s.hashOf(reverted))
 	s.waitUntilIdle()
 	assert.Regexp(s.t, `^configmap "agent-config-\w+" deleted.*\nsecret "agent-token-\w+" deleted.*\n$`, s.runAsUser("../..", command))

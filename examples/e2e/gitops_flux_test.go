@@ -107,7 +107,7 @@ func fluxChartReverts(s policyFixture) {
 	h, chart := newHelm(s.fixture), copyOf(s.t, fluxHelmRelease+"agent")
 	s.adaptDaemonSet(chart+"templates/daemonset.yaml", longBakePolicy)
 	s.revertDuringBake(func(version string) {
-		require.NoError(s.t, h.run(h.path, "upgrade", "--install", daemonSetName, chart,
+		require.NoError(s.t, h.run(h.path, "upgrade", "--install", daemonSetName, chart, "--set=config.PORT=8080",
 			"--set=image=registry.example/agent:"+version, "--set=config.LOG_LEVEL="+version, "--set=secret.TOKEN="+version))
 	})
 }

@@ -119,7 +119,7 @@ func (i installation) testMetrics(t *testing.T) {
 	names := slices.Compact(slices.Sorted(slices.Values(regexp.MustCompile(`daemonplan_\w+`).FindAllString(string(rules), -1))))
 	serves := func(want ...string) {
 		t.Helper()
-		require.EventuallyWithT(t, func(c *assert.CollectT) { assert.Equal(c, want, scrape(c, process, names)) }, time.Minute, 50*time.Millisecond)
+		require.EventuallyWithT(t, func(c *assert.CollectT) { assert.Equal(c, want, scrape(c, process, names)) }, timeout, 50*time.Millisecond)
 	}
 	daemonSets := i.plane.Client.AppsV1().DaemonSets("default")
 	patch := func(text string, subresources ...string) {

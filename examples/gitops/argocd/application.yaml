@@ -14,7 +14,9 @@ spec:
     namespace: agent
   syncPolicy:
     automated: {prune: true, selfHeal: true}
-    # Do not add Replace=true, which ends a pause. With Force=true too, there is no canary.
+    # Do not add Replace=true, because each sync would end a pause.
     syncOptions: [CreateNamespace=true]
-    # Without refresh, each retry of a failed sync takes the bad commit again, and a revert or a hotfix waits.
-    retry: {limit: 5, refresh: true}
+    retry:
+      refresh: true # otherwise each retry of a failed sync takes the bad commit again, and a revert or a hotfix waits
+      backoff: {maxDuration: 30s} # they still wait for the next retry
+      limit: 10

@@ -40,4 +40,4 @@ data:
     elseif is.Reconciling then
       return {status = "Progressing", message = is.Reconciling.message}
     end
-    return {status = "Progressing", message = "No program has responded yet. If this lasts, check that steer or the controller runs."}
+    return {status = "Progressing", message = "No program has responded yet. If this lasts, check that one runs. Steer needs OnDelete, and the controller needs RollingUpdate."}

@@ -1,5 +1,5 @@
 image: registry.example/agent:v1 # enter your image
-config:
+config: # quote numbers, because Helm writes large ones with an exponent
   LOG_LEVEL: info
 secret:
   TOKEN: example # commit a real secret only encrypted

@@ -6,7 +6,10 @@ metadata:
   labels: {generated-for: agent}
   annotations:
     helm.sh/resource-policy: keep
-data: {{ toJson .Values.config }}
+data:
+  {{- range $key, $value := .Values.config }}
+  {{ quote $key }}: {{ quote $value }}
+  {{- end }}
 ---
 apiVersion: v1
 kind: Secret
@@ -15,4 +18,7 @@ metadata:
   labels: {generated-for: agent}
   annotations:
     helm.sh/resource-policy: keep
-stringData: {{ toJson .Values.secret }}
+stringData:
+  {{- range $key, $value := .Values.secret }}
+  {{ quote $key }}: {{ quote $value }}
+  {{- end }}
