@@ -75,7 +75,7 @@ func Has(object json.RawMessage, prefix string, path []string) bool {
 	return object != nil
 }
 
-// SyncOptions is the annotation that tells Argo CD how to write an object. An Application can set the same options for all its objects.
+// SyncOptions is the annotation that tells Argo CD how to write an object. An Application can set some of these options for all its objects.
 const SyncOptions = "argocd.argoproj.io/sync-options"
 
 // HasSyncOption reports whether [SyncOptions] lists an option, such as "Replace=true". Like Argo CD, it ignores spaces around the commas.

@@ -85,17 +85,7 @@ func (s *Situation) cordonMessage() string {
 func (s *Situation) helpFormat(reason rollout.Reason) string {
 	switch reason {
 	case rollout.Sick:
-		text := "The daemon is broken on these nodes: %s. "
-		if s.IsUpdate {
-			text = "The daemon was broken on these nodes before the update, and still is: %s. "
-		}
-		if s.HasSuspects && s.Rules.Tolerate != nil { // the templates can be the cause
-			return text
-		}
-		if s.Rules.Tolerate == nil {
-			return text + "Repair them, or set tolerateFailed to leave them out. "
-		}
-		return text + "Repair them. "
+		return s.sickFormat()
 	case rollout.NodeLost:
 		return "These nodes went down after the update had reached them: %s. Repair those that are not being removed. "
 	case rollout.CauseUnclear:
@@ -111,6 +101,20 @@ func (s *Situation) helpFormat(reason rollout.Reason) string {
 	default:
 		return ""
 	}
+}
+
+func (s *Situation) sickFormat() string {
+	text := "The daemon is broken on these nodes: %s. "
+	if s.IsUpdate {
+		text = "The daemon was broken on these nodes before the update, and still is: %s. "
+	}
+	if s.HasSuspects && s.Rules.Tolerate != nil { // the templates can be the cause
+		return text
+	}
+	if s.Rules.Tolerate == nil {
+		return text + "Repair them, or set tolerateFailed to leave them out. "
+	}
+	return text + "Repair them. "
 }
 
 // removedMessage says what happened to failed nodes that no longer exist.
