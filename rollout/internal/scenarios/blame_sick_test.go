@@ -66,6 +66,7 @@ func TestWorkingNodesUpdateWithoutTolerance(t *testing.T) {
 	l.release("v1")
 	l.run(15 * time.Minute)
 	require.Len(t, l.nodesWith("v1"), 8)
+	l.requirePhase(rollout.Updating, "before the update, and still is: n00")
 	require.Empty(t, l.stalled)
 }
 

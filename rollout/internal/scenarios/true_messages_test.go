@@ -20,7 +20,13 @@ import (
 func TestOnlyAnUpdateHasATimeBeforeIt(t *testing.T) {
 	histories := map[string]func(l *timeline){
 		"install": func(*timeline) {},
-		"revert during the bake": func(l *timeline) {
+		"revert of the first release": func(l *timeline) {
+			l.release("v2")
+			l.run(2 * time.Minute)
+			l.release("v1")
+			l.run(10 * time.Minute)
+		},
+		"revert of a later release": func(l *timeline) {
 			l.release("v2")
 			created := metav1.NewTime(l.now)
 			l.run(20 * time.Minute)
