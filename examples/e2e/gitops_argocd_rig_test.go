@@ -53,8 +53,10 @@ echo '{"apiVersion": "argoproj.io/v1alpha1", "kind": "AppProject", "metadata": {
 	}
 	const useRedis = "--redis=127.0.0.1:6379"
 	run("redis", redis, "--bind", "127.0.0.1", "--save", "", "--dir", home)
-	run("argocd-repo-server", argocd, useRedis, "--address=127.0.0.1", "--metrics-address=127.0.0.1", "--disable-tls")
-	run("argocd-application-controller", argocd, useRedis, "--namespace=argocd", "--repo-server=127.0.0.1:8081", "--repo-server-plaintext")
+	run("argocd-repo-server", argocd, useRedis, "--address=127.0.0.1", "--metrics-address=127.0.0.1", "--disable-tls",
+		"--revision-cache-expiration=20s")
+	run("argocd-application-controller", argocd, useRedis, "--namespace=argocd", "--repo-server=127.0.0.1:8081", "--repo-server-plaintext",
+		"--app-resync=20", "--app-resync-jitter=0") // by default, a missed refresh takes almost the timeout of the tests
 	return plane
 }
 
