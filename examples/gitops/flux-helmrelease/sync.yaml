@@ -3,6 +3,8 @@ apiVersion: v1
 kind: Namespace
 metadata:
   name: agent
+  annotations:
+    kustomize.toolkit.fluxcd.io/prune: disabled # otherwise removing this file deletes everything in the namespace
 ---
 apiVersion: source.toolkit.fluxcd.io/v1
 kind: GitRepository
