@@ -3,7 +3,7 @@ module github.com/daemonplan/daemonplan/clusterapi/clientgo
 go 1.25.0
 
 require (
-	github.com/daemonplan/daemonplan v0.0.0-20270101050756-7f32e1c4e0bc
+	github.com/daemonplan/daemonplan v0.0.0-20270101055527-120df97e279b
 	github.com/prometheus/client_golang v1.23.2
 	github.com/stretchr/testify v1.12.1
 	k8s.io/api v0.35.0

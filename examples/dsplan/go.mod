@@ -3,7 +3,7 @@ module github.com/daemonplan/daemonplan/examples/dsplan
 go 1.26.0
 
 require (
-	github.com/daemonplan/daemonplan v0.0.0-20270101050756-7f32e1c4e0bc
+	github.com/daemonplan/daemonplan v0.0.0-20270101055527-120df97e279b
 	github.com/google/go-cmp v0.7.0
 	github.com/stretchr/testify v1.12.1
 	go.yaml.in/yaml/v3 v3.0.5

@@ -3,13 +3,13 @@ module github.com/daemonplan/daemonplan/examples/e2e
 go 1.26.0
 
 require (
-	github.com/daemonplan/daemonplan v0.0.0-20270101050756-7f32e1c4e0bc
-	github.com/daemonplan/daemonplan/clusterapi/clientgo v0.0.0-20270101050756-7f32e1c4e0bc
-	github.com/daemonplan/daemonplan/clusterapi/controllerruntime v0.0.0-20270101050756-7f32e1c4e0bc
-	github.com/daemonplan/daemonplan/examples/controller v0.0.0-20270101050756-7f32e1c4e0bc
-	github.com/daemonplan/daemonplan/examples/drain v0.0.0-20270101050756-7f32e1c4e0bc
-	github.com/daemonplan/daemonplan/examples/operator v0.0.0-20270101050756-7f32e1c4e0bc
-	github.com/daemonplan/daemonplan/examples/steer v0.0.0-20270101050756-7f32e1c4e0bc
+	github.com/daemonplan/daemonplan v0.0.0-20270101055527-120df97e279b
+	github.com/daemonplan/daemonplan/clusterapi/clientgo v0.0.0-20270101055527-120df97e279b
+	github.com/daemonplan/daemonplan/clusterapi/controllerruntime v0.0.0-20270101055527-120df97e279b
+	github.com/daemonplan/daemonplan/examples/controller v0.0.0-20270101055527-120df97e279b
+	github.com/daemonplan/daemonplan/examples/drain v0.0.0-20270101055527-120df97e279b
+	github.com/daemonplan/daemonplan/examples/operator v0.0.0-20270101055527-120df97e279b
+	github.com/daemonplan/daemonplan/examples/steer v0.0.0-20270101055527-120df97e279b
 	github.com/fluxcd/cli-utils v1.2.2
 	github.com/fluxcd/pkg/ssa v0.77.0
 	github.com/go-logr/logr v1.4.3
@@ -65,8 +65,8 @@ require (
 	github.com/coreos/go-systemd/v22 v22.7.0 // indirect
 	github.com/creack/pty v1.1.24 // indirect
 	github.com/cyphar/filepath-securejoin v0.7.0 // indirect
-	github.com/daemonplan/daemonplan/examples/dsplan v0.0.0-20270101050756-7f32e1c4e0bc // indirect
-	github.com/daemonplan/daemonplan/examples/kubectl-dsplan v0.0.0-20270101050756-7f32e1c4e0bc
+	github.com/daemonplan/daemonplan/examples/dsplan v0.0.0-20270101055527-120df97e279b // indirect
+	github.com/daemonplan/daemonplan/examples/kubectl-dsplan v0.0.0-20270101055527-120df97e279b
 	github.com/davecgh/go-spew v1.1.2-0.20180830191138-d8f796af33cc // indirect
 	github.com/distribution/reference v0.6.0 // indirect
 	github.com/docker/go-units v0.5.0 // indirect

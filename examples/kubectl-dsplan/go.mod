@@ -3,8 +3,8 @@ module github.com/daemonplan/daemonplan/examples/kubectl-dsplan
 go 1.26.0
 
 require (
-	github.com/daemonplan/daemonplan v0.0.0-20270101050756-7f32e1c4e0bc
-	github.com/daemonplan/daemonplan/examples/dsplan v0.0.0-20270101050756-7f32e1c4e0bc
+	github.com/daemonplan/daemonplan v0.0.0-20270101055527-120df97e279b
+	github.com/daemonplan/daemonplan/examples/dsplan v0.0.0-20270101055527-120df97e279b
 	github.com/stretchr/testify v1.12.1
 	k8s.io/api v0.37.2
 	k8s.io/apimachinery v0.37.2

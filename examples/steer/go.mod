@@ -3,9 +3,9 @@ module github.com/daemonplan/daemonplan/examples/steer
 go 1.26.0
 
 require (
-	github.com/daemonplan/daemonplan v0.0.0-20270101050756-7f32e1c4e0bc
-	github.com/daemonplan/daemonplan/clusterapi/clientgo v0.0.0-20270101050756-7f32e1c4e0bc
-	github.com/daemonplan/daemonplan/examples/controller v0.0.0-20270101050756-7f32e1c4e0bc
+	github.com/daemonplan/daemonplan v0.0.0-20270101055527-120df97e279b
+	github.com/daemonplan/daemonplan/clusterapi/clientgo v0.0.0-20270101055527-120df97e279b
+	github.com/daemonplan/daemonplan/examples/controller v0.0.0-20270101055527-120df97e279b
 	github.com/prometheus/client_golang v1.24.0
 	github.com/stretchr/testify v1.12.1
 	k8s.io/api v0.37.2
